@@ -24,7 +24,7 @@
     - name: Carry out the steps that are due
       ansible.builtin.include_role:
         name: slipway.platform.release
-        tasks_from: rollout
+        tasks_from: go_on
         apply: {tags: release}
       vars:
         release_kubeconfig: "{{ slipway.kubeconfig }}"
@@ -35,6 +35,7 @@
         release_monitoring: "{{ observability_result | default({}) }}"
         # The images may come from site.yml, which builds them outside of the folder for promoted ones.
         release_registry: "{{ __promotion_registry | combine({'host': __built_in} if __promotion.to.startswith(__built_in ~ '/') else {}) }}"
+        release_signer: "{{ __promotion_signer }}"
         release_rollout_signer: "{{ __promotion_signer }}"
         release_rollout: "{{ rollout | default('') }}"
         release_rollout_by: "{{ requester | default(__slipway_user) }}"

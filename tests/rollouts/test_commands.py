@@ -79,13 +79,13 @@ def test_a_promotion_requires_the_signed_tests_and_refuses_a_rejected_image(tmp_
     host = stage.registry["host"]
     prod = Lane(2, promotion_signer=signer, promotion_policy=str(policy), promotion_from=host, promotion_to=f"{host}/{run}", promotion_checks=["admission"])
 
-    def through_stage(name, *faults, **rollout):
+    def through_stage(name, *faults, patience=900, **rollout):
         """Build an image of its own, and release it in stage."""
         changed(source, ("served = 0", f"served = 0  # {name} {run}"), ("    smoke:", f"    smoke:\n      command: [{PYTHON}, -c, pass]"), *faults)
         for argv in (["init", "--quiet"], ["add", "."], ["commit", "--quiet", "--message", name]):
             subprocess.run(["git", "-C", source, "-c", "user.name=test", "-c", "user.email=test@localhost", *argv], check=True)
         item = service(name, source=source, load=100, requests=100, seconds=10, **rollout)
-        return item, stage.run("site.yml", "--tags", "image,release", services=[item], tag=f"{name}-{run}")
+        return item, stage.run("site.yml", "--tags", "image,release", services=[item], tag=f"{name}-{run}", release_patience=patience)
 
     def promote(item, **options):
         return prod.run("promote.yml", services=[item], version="v1.0.0-rc.1", candidate=f"{item['variables']['VERSION']}-{run}", **options)
@@ -101,7 +101,9 @@ def test_a_promotion_requires_the_signed_tests_and_refuses_a_rejected_image(tmp_
     assert (done.outcome, refused.outcome, "was rejected for lane1" in refused.shown) == ("taken away", "failed", True), done.shown + refused.shown
 
     prod.begin_with()
-    item, done = through_stage("good")
+    item, waiting = through_stage("good", patience=0)
+    assert waiting.outcome == "waits", waiting.shown
+    done = stage.run("playbooks/rollout.yml", services=[item])
     begun, ended = promote(item, release_patience=0), promote(item)
     assert (done.outcome, begun.outcome, ended.outcome, prod.serving()) == ("done", "waits", "done", "good"), done.shown + begun.shown + ended.shown
     assert len((prod.folder / "ledger.jsonl").read_text().splitlines()) == 1

@@ -21,6 +21,8 @@
 # Included, so that a run without a signer need not load the code for statements.
 - name: Attach the deployment statement
   ansible.builtin.include_tasks: sign.yml
+  vars:
+    __release_serving: "{{ __release_rendered.services }}"
   when: release_signer | length > 0 and release_tree | length == 0 and not ansible_check_mode and not __release.waits | default(false)
 
 - name: Return the role's result

@@ -3,7 +3,7 @@
   slipway.platform.promotion_statement:
     statements:
       - type: deployed
-        images: "{{ __release_rendered.services.values() | map(attribute='image') | select('match', release_registry.host | regex_escape ~ '/') | list }}"
+        images: "{{ __release_serving.values() | map(attribute='image') | select('match', release_registry.host | regex_escape ~ '/') | list }}"
         fields: {environment: "{{ release_environment }}", release: "{{ __release.revision | string }}"}
     signer: "{{ release_signer }}"
     ca_file: "{{ release_registry.ca_file | default(omit) }}"
