@@ -17,6 +17,7 @@
         restoreReadiness: [/usr/bin/python3.11, -m, hello, restore-readiness]
     __services: "{{ slipway_services | selectattr('name', 'in', [service] if service is defined else slipway_services | map(attribute='name')) }}"
     __monitored: "{{ observability_result | default({}) }}"
+    __unfinished: "{{ slipway.tree | length == 0 and __running.revisions[-1:] | map(attribute='status') == ['pending'] }}"
     __bound: "{{ slipway.bindings | map(attribute='service') }}"
   pre_tasks:
     - name: Check that there is a service to verify
@@ -31,18 +32,18 @@
       ansible.builtin.import_tasks: tasks/begin.yml
 
   tasks:
-    - name: Wait until the cluster has pulled the release
+    # The saved result can be outdated: rollbacks, rollouts and other machines change the release, too.
+    - name: Read the running release, or wait until the cluster has pulled it
       slipway.platform.release_info:
         kubeconfig: "{{ slipway.kubeconfig }}"
         name: "{{ slipway_namespace }}"
         namespace: "{{ slipway_namespace }}"
-      register: __pulled
-      until: __missing | length == 0 and __pulled.services.values() | rejectattr('as_wanted') | length == 0
+      register: __running
+      until: slipway.tree | length == 0 or (__missing | length == 0 and __running.services.values() | rejectattr('as_wanted') | length == 0)
       vars:
-        __missing: "{{ release_result.services.values() | map(attribute='image') | difference(__pulled.services.values() | map(attribute='image')) }}"
+        __missing: "{{ release_result.services.values() | map(attribute='image') | difference(__running.services.values() | map(attribute='image')) }}"
       retries: 60
       delay: 10
-      when: slipway.tree | length > 0
 
     - name: Verify the services
       slipway.platform.evidence:
@@ -83,7 +84,12 @@
         aws_profile: "{{ slipway.aws.profile }}"
       vars:
         __verified: "{{ lookup('ansible.builtin.template', 'templates/verified.yml.j2') | from_yaml or [] }}"
-      when: promotion_signer is defined and not ansible_check_mode
+      when: promotion_signer is defined and not ansible_check_mode and not __unfinished
+
+    - name: Show why no verdict is attached
+      ansible.builtin.debug:
+        msg: no verdict was signed, because a release has not ended and two versions may have answered; complete it, then verify again
+      when: promotion_signer is defined and __unfinished
 
     - name: Check that nothing failed
       ansible.builtin.assert:

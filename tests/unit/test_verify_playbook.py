@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from support.actions import run
@@ -76,7 +77,25 @@ def test_pods_are_replaced_unless_the_user_says_no(given: dict[str, str], checks
     ids=["nothing yet", "the version before", "the new one starts", "the new one"],
 )
 def test_a_cluster_that_pulls_is_verified_when_it_runs_the_release(runs: dict[str, str], ready: bool, pulled: bool) -> None:
-    task = TASKS["Wait until the cluster has pulled the release"]
+    task = TASKS["Read the running release, or wait until the cluster has pulled it"]
     found = {"services": {name: {"image": image, "as_wanted": ready} for name, image in runs.items()}}
-    known = {"__pulled": found, "release_result": {"services": {"hello": {"image": "hello@2"}}}, "__missing": task["vars"]["__missing"]}
-    assert evaluate("{{ " + task["until"] + " }}", **known) is pulled
+    known = {"__running": found, "release_result": {"services": {"hello": {"image": "hello@2"}}}, "__missing": task["vars"]["__missing"]}
+    assert evaluate("{{ " + task["until"] + " }}", slipway={"tree": {"path": "."}}, **known) is pulled
+    assert evaluate("{{ " + task["until"] + " }}", slipway={"tree": {}}, **known) is True
+
+
+def test_after_a_rollback_the_verdict_is_about_the_image_that_runs() -> None:
+    known = {
+        "__evidence": {"results": [{"item": {"name": name}, "checks": [{"verdict": "PASS"}]} for name in ("hello", "gone")]},
+        "__running": {"services": {"hello": {"image": "here/hello@1"}}},
+        "release_result": {"services": {"hello": {"image": "here/hello@2"}, "gone": {"image": "here/gone@1"}}},
+        "registry_result": {"host": "here"},
+    }
+    statements = evaluate((CHECKOUT / "playbooks/templates/verified.yml.j2").read_text(), slipway={"tree": {}}, slipway_environment="dev", **known)
+    assert [(each["type"], each["images"]) for each in yaml.safe_load(statements)] == [("verified", ["here/hello@1"])]
+
+
+@pytest.mark.parametrize(("states", "signed"), [(["deployed"], True), (["deployed", "failed"], True), (["deployed", "pending"], False)])
+def test_no_verdict_is_signed_while_two_versions_run(states: list[str], signed: bool) -> None:
+    known = {"__running": {"revisions": [{"status": each} for each in states]}, "__unfinished": PLAY["vars"]["__unfinished"], "slipway": {"tree": {}}}
+    assert evaluate("{{ " + TASKS["Attach the verdicts to the images"]["when"] + " }}", promotion_signer={}, ansible_check_mode=False, **known) is signed
