@@ -10,6 +10,7 @@ import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Any, TypeVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws import errors
@@ -43,6 +44,23 @@ class Access:
     def endpoint(self, service: str) -> str | None:
         """Return the URL for a service; None for AWS's own or the one in the environment (AWS_ENDPOINT_URL)."""
         return self.endpoint_urls.get(service) or self.endpoint_url or None
+
+
+@cache
+def _models(data_path: str | None) -> Any:
+    """Return the loader of AWS's models for all sessions, so that each model is parsed once."""
+    return importlib.import_module("botocore.loaders").create_loader(data_path)
+
+
+@cache
+def preload() -> None:
+    """Load boto3 and the models that most tasks need. Reads no credentials and connects to nothing."""
+    importlib.import_module("boto3")
+    models = _models(None)
+    models.load_data_with_path("endpoints")
+    for service in ("sts", "iam", "ec2", "eks"):
+        models.load_service_model(service, "service-2", api_version=None)
+        models.load_service_model(service, "endpoint-rule-set-1", api_version=None)
 
 
 def _silent(line: str) -> None:
@@ -146,8 +164,10 @@ class Aws:
                 boto3 = importlib.import_module("boto3")
             except ImportError:
                 raise Missing("AWS needs the Python package boto3 on the controller: pip install boto3") from None
+            inner = importlib.import_module("botocore.session").Session()
+            inner.lazy_register_component("data_loader", lambda: _models(inner.get_config_variable("data_path")))
             try:
-                self._session = boto3.Session(profile_name=self.access.profile or None, region_name=self.access.region or None)
+                self._session = boto3.Session(botocore_session=inner, profile_name=self.access.profile or None, region_name=self.access.region or None)
             except Exception as error:
                 raise errors.meaning(error, f"AWS in {self.access.region or 'any region'}", "") from None
         return self._session

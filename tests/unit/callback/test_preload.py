@@ -3,10 +3,12 @@
 
 from __future__ import annotations
 
+import json
 import re
 from pathlib import Path
 
 import pytest
+from support import aws
 from support.playbooks import HERE, ansible_playbook
 
 PLAYBOOK = """
@@ -15,6 +17,15 @@ PLAYBOOK = """
   tasks:
     - ansible.builtin.debug: {msg: "{{ 'a' | noted }}"}
     - ansible.builtin.debug: {msg: "{{ 'b' | noted }}"}
+"""
+BOTO3 = """
+import os, sys
+
+with open({log!r}, "a") as log:
+    log.write("loaded\\n")
+sys.path.remove(os.path.dirname(__file__))
+del sys.modules["boto3"]
+import boto3
 """
 FILTERS = """
 from pathlib import Path
@@ -43,3 +54,13 @@ def test_the_core_is_compiled_once(tmp_path: Path) -> None:
     (tmp_path / "play.yml").write_text("- {hosts: all, gather_facts: false}")
     runs = [ansible_playbook(*HERE, tmp_path / "play.yml", environ={"PYTHONDONTWRITEBYTECODE": "", "PYTHONVERBOSE": shown}) for shown in ("", "1")]
     assert re.search(r"code object from .*/_environment/.*view.*\.pyc", runs[1].stdout)
+
+
+def test_boto3_is_not_imported_for_each_task(tmp_path: Path) -> None:
+    task = {"slipway.platform.aws_account_info": {"region": aws.REGION}}
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task] * 4}]))
+    (tmp_path / "boto3.py").write_text(BOTO3.format(log=str(tmp_path / "log")))
+    with aws.running() as simulated:
+        ended = ansible_playbook(*HERE, tmp_path / "play.yml", environ={**simulated.environ, "PYTHONPATH": str(tmp_path)})
+    assert ended.returncode == 0, ended.stdout
+    assert len((tmp_path / "log").read_text().splitlines()) == 2, "by the first task, and then for all others"
