@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import argparse
+import gc
 import json
 import signal
 import sys
@@ -52,6 +53,7 @@ def started(simulator: Simulator, options: argparse.Namespace) -> Iterator[str]:
 def main(given: list[str]) -> int:
     """Prints the URL as its first line; SIGINT and SIGTERM end it. Status 1 if something went against the service models."""
     options = arguments(given)
+    gc.set_threshold(50_000)  # each look for garbage walks through AWS's models
     simulator = Simulator(clock=ScaledClock(options.speed), account_id=options.account, regions=options.region, log=options.log)
     if options.faults:
         try:

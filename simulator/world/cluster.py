@@ -87,10 +87,10 @@ class Cluster:
             return None
         return found
 
-    def find(self, kind: Kind, labels: str = "", namespace: str = "") -> list[Object]:
-        """List the objects of a namespace or of all; none if the kind is not served. ``labels``: a selector."""
+    def find(self, kind: Kind, labels: str = "", namespace: str = "", fields: str = "") -> list[Object]:
+        """List the objects of a namespace or of all; none if the kind is not served. ``labels`` and ``fields``: selectors."""
         found: list[Object] = []
-        query = {"limit": str(_PAGE), **({"labelSelector": labels} if labels else {})}
+        query = {"limit": str(_PAGE), **({"labelSelector": labels} if labels else {}), **({"fieldSelector": fields} if fields else {})}
         while True:
             try:
                 page = self._ask("GET", (kind, namespace, ""), query=query)
@@ -150,6 +150,19 @@ class Cluster:
         headers = {"Accept": _JSON, "Content-Type": how, **({"Authorization": token} if token else {})}
         data = None if body is None else json.dumps(body).encode()
         return self._http.request(method, self._server + target, body=data, headers=headers, timeout=limits)
+
+
+class Connection:
+    """For a thread that asks every second: its connections are kept as long as the kubeconfig stays the same."""
+
+    def __init__(self) -> None:
+        self._kept: tuple[int, Cluster] | None = None
+
+    def to(self, kubeconfig: Path) -> Cluster:
+        changed = kubeconfig.stat().st_mtime_ns if kubeconfig.exists() else 0
+        if self._kept is None or self._kept[0] != changed:
+            self._kept = changed, Cluster(kubeconfig)
+        return self._kept[1]
 
 
 def _access(kubeconfig: Path) -> Any:

@@ -13,7 +13,7 @@ from contextlib import contextmanager
 
 from simulator.application import Simulator
 from simulator.eks.state import Cluster as EksCluster
-from simulator.world.cluster import NAMESPACE, Cluster, ConflictError, Kind, Object
+from simulator.world.cluster import NAMESPACE, Cluster, ConflictError, Connection, Kind, Object
 from simulator.world.eks import Adopted
 from simulator.world.errors import WorldError
 from simulator.world.eso import access, status, stores, target
@@ -37,7 +37,7 @@ class ExternalSecrets:
     def __init__(self, simulator: Simulator, adopted: Adopted, report: Callable[[str], None]) -> None:
         self._simulator, self._adopted, self._report = simulator, adopted, report
         self._told: dict[str, str] = {}
-        self._connected: tuple[int, Cluster] | None = None
+        self._connection = Connection()
         self._pods = Pods()
 
     @contextmanager
@@ -56,7 +56,8 @@ class ExternalSecrets:
             held = self._adopted.held
         if held is None:
             return []
-        cluster = self._cluster()
+        cluster = self._connection.to(self._adopted.kubeconfig)
+        cluster.limit(_SECONDS)
         found = [each for kind in _STORES for each in cluster.find(kind)]
         wanted = cluster.find(_EXTERNAL)
         operator = self._operator(cluster, held[1])
@@ -167,15 +168,6 @@ class ExternalSecrets:
         moment = self._simulator.world.clock.now()
         with contextlib.suppress(WorldError):  # a namespace that is on its way out takes none
             cluster.create(event(about, "external-secrets", reason, text, warning=warning, moment=moment))
-
-    def _cluster(self) -> Cluster:
-        """Connections are kept as long as the kubeconfig stays the same."""
-        kubeconfig = self._adopted.kubeconfig
-        changed = kubeconfig.stat().st_mtime_ns if kubeconfig.exists() else 0
-        if self._connected is None or self._connected[0] != changed:
-            self._connected = changed, Cluster(kubeconfig)
-        self._connected[1].limit(_SECONDS)
-        return self._connected[1]
 
 
 def _target_name(manifest: Object) -> str:

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 
 from simulator.application import Simulator
-from simulator.world.cluster import Cluster, Kind, Object
+from simulator.world.cluster import Cluster, Connection, Kind, Object
 from simulator.world.eks import Adopted, Held
 from simulator.world.events import event
 from simulator.world.threads import looking
@@ -54,6 +54,7 @@ class Nodes:
 
     def __init__(self, simulator: Simulator, adopted: Adopted, report: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> None:
         self._simulator, self._adopted, self._report, self._clock = simulator, adopted, report, clock
+        self._connection = Connection()
         self._held: Held | None = None
         self._comes: float | None = None  # when the node is there that was ordered last
         self._settled = 0.0
@@ -73,7 +74,7 @@ class Nodes:
         if held is None or not pools:
             self._held = None
             return
-        cluster = Cluster(self._adopted.kubeconfig)
+        cluster = self._connection.to(self._adopted.kubeconfig)
         nodes = sorted(cluster.find(NODE), key=lambda node: str(node["metadata"]["name"]))
         if held[0] != self._held:
             self._begin(cluster, nodes)
@@ -101,7 +102,7 @@ class Nodes:
             self._comes, self._settled = None, now + SETTLING
         if now < self._settled:
             return
-        waiting = [pod for pod in cluster.find(POD) if _waits(pod)]
+        waiting = [pod for pod in cluster.find(POD, fields="spec.nodeName=") if _waits(pod)]
         if waiting and self._comes is None:
             self._comes = now + STARTING
         for pod in waiting:

@@ -17,7 +17,7 @@ from moto.efs.models import efs_backends
 
 from simulator.application import Simulator
 from simulator.world import snapshots
-from simulator.world.cluster import Cluster, ConflictError, Kind, Object
+from simulator.world.cluster import Cluster, ConflictError, Connection, Kind, Object
 from simulator.world.eks import Adopted
 from simulator.world.events import event
 from simulator.world.nodes import NODE, ZONE, zone_of
@@ -42,6 +42,7 @@ class Volumes:
 
     def __init__(self, simulator: Simulator, adopted: Adopted, folder: Path, definitions: Path | None, report: Callable[[str], None]) -> None:
         self._simulator, self._adopted, self._folder, self._report = simulator, adopted, folder, report
+        self._connection = Connection()
         self._definitions = definitions
         self._told: set[str] = set()  # UIDs of the claims that know why they wait
 
@@ -57,7 +58,7 @@ class Volumes:
             held = self._adopted.held
         if held is None:
             return
-        cluster = Cluster(self._adopted.kubeconfig)
+        cluster = self._connection.to(self._adopted.kubeconfig)
         if self._definitions:
             snapshots.define(cluster, self._definitions)
             self._definitions = None

@@ -7,7 +7,6 @@ from __future__ import annotations
 import contextlib
 import time
 from collections.abc import Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -60,6 +59,7 @@ class Controller:
 
     def __post_init__(self) -> None:
         self._targets = targets.Targets(self.cluster)
+        self._in_use = True
 
     def stop(self) -> None:
         for balancer in self._balancers.values():
@@ -69,8 +69,7 @@ class Controller:
 
     def look(self) -> None:
         """Look at the cluster once, and do all that is due. Raises WorldError if the cluster doesn't answer, or nothing can be served here."""
-        with ThreadPoolExecutor(len(model.READ)) as pool:
-            snapshot = Snapshot.of(each for objects in pool.map(self.cluster.find, model.READ) for each in objects)
+        snapshot = self._read()
         for each in snapshot.classes():
             self._say(each, status.of_class(each))
         told: dict[tuple[str, str], list[Parent]] = {}
@@ -89,6 +88,13 @@ class Controller:
             said_before = (route.get("status") or {}).get("parents") or []
             if owner(route) in told or any(each.get("controllerName") == model.CONTROLLER for each in said_before):
                 self._say(route, status.of_route(route, told.get(owner(route), [])))
+        self._in_use = bool(snapshot.gateways())
+
+    def _read(self) -> Snapshot:
+        """Read classes and Gateways. The other kinds count only if a Gateway is ours, or was at the last complete look."""
+        first = [each for kind in (model.CLASS, model.GATEWAY) for each in self.cluster.find(kind)]
+        others = model.AROUND if self._in_use or Snapshot.of(first).gateways() else ()
+        return Snapshot.of([*first, *(each for kind in others for each in self.cluster.find(kind))])
 
     def _reconcile(self, snapshot: Snapshot, gateway: Object, attached: list[Attached], urls: Mapping[Any, list[str]]) -> None:
         key, metadata = owner(gateway), gateway["metadata"]

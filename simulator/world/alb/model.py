@@ -21,7 +21,7 @@ CLASS, GATEWAY, ROUTE = (Kind(f"{GROUP}/v1", name) for name in ("GatewayClass", 
 GRANT = Kind(f"{GROUP}/v1beta1", "ReferenceGrant")
 BALANCER, TARGETS = Kind(f"{PARAMETERS}/v1", "LoadBalancerConfiguration"), Kind(f"{PARAMETERS}/v1", "TargetGroupConfiguration")
 NODE, SERVICE, SLICE = Kind("v1", "Node"), Kind("v1", "Service"), Kind("discovery.k8s.io/v1", "EndpointSlice")
-READ = (CLASS, GATEWAY, ROUTE, GRANT, BALANCER, TARGETS, NAMESPACE, NODE, SERVICE, SLICE)
+AROUND = (ROUTE, GRANT, BALANCER, TARGETS, NAMESPACE, NODE, SERVICE, SLICE)
 
 
 @dataclass(frozen=True)
