@@ -140,14 +140,10 @@ class Scene:
 
 def define(kube: KubeApi) -> None:
     """The definitions that Auto Mode brings."""
-    for each in (*definitions(), *(_definition(kind, *rest) for kind, rest in _KINDS.items())):
+    for each in definitions():
         kube.put(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{each['metadata']['name']}", dict(each))
-
-
-def _definition(kind: str, plural: str, namespaced: bool) -> dict[str, Any]:
-    spec = {"group": "gateway.networking.k8s.io", "names": {"kind": kind, "plural": plural}, "versions": [{"name": "v1"}]}
-    scope = {"scope": "Namespaced" if namespaced else "Cluster"}
-    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": plural}, "spec": spec | scope}
+    for kind, (plural, namespaced) in _KINDS.items():
+        kube.define("gateway.networking.k8s.io", kind, plural, namespaced)
 
 
 class _Pod(Handler):

@@ -23,6 +23,8 @@ from simulator.eks.backend import state_of
 from simulator.eks.control_plane import ControlPlane, generated
 from simulator.eks.state import EksState, Timing
 
+SNAPSHOT_CLASS = ("snapshot.storage.k8s.io", "VolumeSnapshotClass", "volumesnapshotclasses")
+"""EKS's add-on snapshot-controller defines this kind."""
 _TELL = {"name": "Tell", "ansible.builtin.copy": {"content": "{{ eks_result }}", "dest": "{{ result_file }}"}, "check_mode": False, "changed_when": False}
 _PLAYBOOK = [
     {
@@ -72,6 +74,7 @@ class Site:
         aws.client("iam").create_user(UserName=USER)
         self.state.timing = Timing(cluster=60, deletion=20, update=10, version=20, addon=10, nodegroup=20, refresh=5)
         self.state.control_plane = self._control_plane
+        kube.define(*SNAPSHOT_CLASS)
         for name in ("kube-system", "web"):
             self.kube.put(f"/api/v1/namespaces/{name}", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}})
 

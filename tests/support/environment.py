@@ -15,6 +15,7 @@ from typing import Any
 from support import kube_api
 from support.alb import TRAEFIK, define
 from support.aws import Aws
+from support.eks_role import SNAPSHOT_CLASS
 from support.kube_api import KubeApi
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
@@ -69,6 +70,7 @@ class Environment:
         self.zone = aws.client("route53").create_hosted_zone(Name=domain, CallerReference=name)["HostedZone"]["Id"].rpartition("/")[2]
         self._people()
         define(kube)
+        kube.define(*SNAPSHOT_CLASS)
         around = Surroundings(Places(), Authority(folder / "tls").files, folder / "balancers", TRAEFIK, aws.clock)
         held = Held(aws.account_id, aws.region, "slipway-prod" if name == "prod" else "slipway-nonprod")
         self.controller = Controller(cluster.Cluster(kube.kubeconfig(folder)), Elb(aws.simulator, held), around)

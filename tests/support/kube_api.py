@@ -69,6 +69,12 @@ class KubeApi:
         with self._lock:
             return self._store(path, copy.deepcopy(live), manager, "Update")
 
+    def define(self, group: str, kind: str, plural: str, namespaced: bool = False) -> None:
+        """Serve one more kind, in the version v1."""
+        spec = {"group": group, "names": {"kind": kind, "plural": plural}, "versions": [{"name": "v1"}], "scope": "Namespaced" if namespaced else "Cluster"}
+        definition = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": plural}, "spec": spec}
+        self.put(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{plural}", definition)
+
     def forget_pages(self) -> None:
         """From now on no list that has begun can go on, as after etcd was compacted."""
         self._pages.clear()
