@@ -21,15 +21,15 @@ from simulator.server import serving
 
 
 def arguments(given: list[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python -m simulator", description="AWS, simulated. See simulator/README.md.")
-    parser.add_argument("--port", type=int, default=0, help="of 127.0.0.1; any free one if it is not given")
-    parser.add_argument("--log", type=Path, help="a file that gets every call as a line of JSON")
+    parser = argparse.ArgumentParser(prog="python -m simulator", description="Simulate AWS's APIs. See simulator/README.md.")
+    parser.add_argument("--port", type=int, default=0, help="the port on 127.0.0.1 (default: any free port)")
+    parser.add_argument("--log", type=Path, help="log every call to this file as a line of JSON")
     parser.add_argument("--faults", type=Path, help="a file with a JSON list of faults")
     parser.add_argument("--account", default=ACCOUNT_ID, help="the id of the account")
-    parser.add_argument("--region", action="append", default=[], help="a region that exists, more than once for more; all if it is not given")
-    parser.add_argument("--speed", type=float, default=1.0, help="how many times as fast as real time AWS gets done what needs time")
+    parser.add_argument("--region", action="append", default=[], help="a region to simulate; repeat the option for more (default: all)")
+    parser.add_argument("--speed", type=float, default=1.0, help="run AWS's slow operations this many times faster than real time")
     parser.add_argument(
-        "--world", type=Path, help="a folder: with what is real behind AWS, see simulator/world/README.md; the port is then in its settings.json"
+        "--world", type=Path, help="run real services behind AWS in this folder, whose settings.json sets the port; see simulator/world/README.md"
     )
     return parser.parse_args(given)
 

@@ -20,10 +20,10 @@ def arguments(given: list[str]) -> argparse.Namespace:
         prog="scripts/prove-on-aws", description="Create an environment on a real AWS account, verify it and remove it: docs/proof.md."
     )
     parser.add_argument("-i", "--inventory", help="the inventory of an environment that does not exist yet")
-    parser.add_argument("--budget", type=float, default=10.0, help="US dollars that the proof may cost; 10 if it is not given")
+    parser.add_argument("--budget", type=float, default=10.0, help="US dollars that the proof may cost (default: 10)")
     parser.add_argument("--promote", nargs="+", default=[], metavar="NAME=VALUE", help="also promote, such as version=v1.0.0 candidate=v1.0.0-rc.1")
     parser.add_argument("--yes", action="store_true", help="do not ask before anything is created")
-    parser.add_argument("--file", type=Path, default=Path("proof.json"), help="file for the calls and differences; proof.json if it is not given")
+    parser.add_argument("--file", type=Path, default=Path("proof.json"), help="file for the calls and differences (default: proof.json)")
     parser.add_argument("--replay", type=Path, metavar="FILE", help="only compare the calls of a file with the simulator of this checkout")
     return parser.parse_args(given)
 
@@ -47,7 +47,7 @@ def main(given: list[str]) -> int:
 
 def _agreed(question: str) -> bool:
     if not sys.stdin.isatty():
-        raise ProofError("nobody can be asked here; to agree beforehand, add --yes")
+        raise ProofError("there is no terminal to ask for confirmation; to confirm in advance, add --yes")
     return input(f"{question} [y/N] ").strip().lower() in ("y", "yes")
 
 

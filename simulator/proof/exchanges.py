@@ -81,7 +81,7 @@ def read(path: Path) -> Recording:
     except OSError as error:
         raise ProofError(f"{path} can't be read: {error.strerror}") from None
     except (ValueError, KeyError, TypeError):
-        raise ProofError(f"{path} is no record of scripts/prove-on-aws") from None
+        raise ProofError(f"{path} is not a recording of scripts/prove-on-aws") from None
 
 
 def _readable(value: Any) -> Any:

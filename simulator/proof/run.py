@@ -75,7 +75,7 @@ class Proof:
         self.say(f"\nComparing {len(recorder.exchanges)} calls with the simulator.")
         differences = replay.differences(recorder.recording)
         exchanges.write(wanted.file, found.region, steps, recorder.recording, differences)
-        self.say(f"AWS answered otherwise than the simulator in {len(differences)} points{':' if differences else '.'}")
+        self.say(f"Found {len(differences)} differences between AWS and the simulator{':' if differences else '.'}")
         for each in differences:
             self.say(f"  {each}")
         self.say(f"{wanted.file} has all calls without secrets and account numbers. It still has your names and domains: read it before you share it.")
@@ -135,5 +135,5 @@ class Proof:
         finally:
             removed = step("remove", "playbooks/teardown.yml", "--extra-vars", json.dumps({"confirm": found.environment}))
         if not removed:
-            self.say(f"The removal did not end well: {found.environment} may still cost money. Run playbooks/teardown.yml -i {wanted.inventory} again.")
+            self.say(f"The removal failed: {found.environment} may still cost money. Run playbooks/teardown.yml -i {wanted.inventory} again.")
         return done

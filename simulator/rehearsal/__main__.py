@@ -15,12 +15,12 @@ from simulator.world.errors import WorldError
 
 
 def arguments(given: list[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="scripts/rehearse", description="An environment on AWS, on this machine: docs/rehearsal.md.")
-    parser.add_argument("environment", nargs="?", default="", help="the name of its inventory, such as prod")
-    parser.add_argument("--playbook", default="site.yml", help="what is run; site.yml if it is not given")
-    parser.add_argument("--faults", type=Path, help="a file with a JSON list of what shall go wrong in AWS: simulator/README.md")
-    parser.add_argument("--outside", default="", metavar="ADDRESS", help="this machine is outside the VPC, with this public address; by default it is inside")
-    parser.add_argument("--down", action="store_true", help="remove everything that stands for AWS, and what was made in it")
+    parser = argparse.ArgumentParser(prog="scripts/rehearse", description="Rehearse an AWS environment on this machine. See docs/rehearsal.md.")
+    parser.add_argument("environment", nargs="?", default="", help="the name of the environment's inventory, such as prod")
+    parser.add_argument("--playbook", default="site.yml", help="the playbook to run (default: site.yml)")
+    parser.add_argument("--faults", type=Path, help="a file with a JSON list of faults to inject into AWS; see simulator/README.md")
+    parser.add_argument("--outside", default="", metavar="ADDRESS", help="place this machine outside the VPC, at this public address (default: inside)")
+    parser.add_argument("--down", action="store_true", help="remove the simulated AWS and all resources in it")
     return parser.parse_args(given)
 
 
@@ -37,7 +37,7 @@ def main(given: list[str]) -> int:
     except (RehearsalError, ProcessError, WorldError) as error:
         sys.stderr.write(f"rehearse: {error}\n")
     except KeyboardInterrupt:
-        sys.stderr.write("rehearse: interrupted; the next run goes on from here, make rehearse-down removes everything\n")
+        sys.stderr.write("rehearse: interrupted; run it again to resume, or remove everything with: make rehearse-down\n")
         return 130
     return 2
 

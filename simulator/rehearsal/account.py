@@ -49,9 +49,9 @@ def _principal(iam: Any, arn: str, account: str) -> str:
     partition, service, _, owner, resource = (arn.split(":", 5) + [""] * 5)[1:6]
     kind, _, path = resource.partition("/")
     if (partition, service) != ("aws", "iam") or kind not in ("role", "user") or not path:
-        raise RehearsalError(f"eks_access: {arn} is no role and no user; write arn:aws:iam::{account}:role/NAME")
+        raise RehearsalError(f"eks_access: {arn} is not an IAM role or user; write arn:aws:iam::{account}:role/NAME")
     if owner != account:
-        raise RehearsalError(f"eks_access: {arn} belongs to account {owner}, and the simulated AWS has {account} only")
+        raise RehearsalError(f"eks_access: {arn} belongs to account {owner}, but the simulated AWS has only account {account}")
     folder, _, name = f"/{path}".rpartition("/")
     present = [each[f"{kind.title()}Name"] for page in iam.get_paginator(f"list_{kind}s").paginate() for each in page[f"{kind.title()}s"]]
     if name not in present and kind == "role":

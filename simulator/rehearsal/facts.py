@@ -110,7 +110,7 @@ def ports(file: Path, environment: str, free: Callable[[int], bool]) -> Ports:
     found = next((each for each in blocks if all(map(free, (each.registry, each.pull, each.api)))), None)
     if found is None:
         raise RehearsalError(
-            f"there are no free ports for a registry and a cluster from {_FIRST.registry} and {_FIRST.api} on; end a rehearsal: make rehearse-down"
+            f"there are no free ports for a registry and a cluster starting at {_FIRST.registry} and {_FIRST.api}; end a rehearsal: make rehearse-down"
         )
     file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     file.write_text(json.dumps(found.__dict__))

@@ -69,7 +69,7 @@ def start(folder: Path, settings: dict[str, Any], account: str, region: str) -> 
     while not state(folder).get("ready"):
         if process.poll() is not None or time.monotonic() > ends:
             stop(folder)
-            raise ProcessError(f"the simulated AWS is not ready: {(folder / 'log').read_text(errors='replace').strip()[-2000:] or 'it says nothing'}")
+            raise ProcessError(f"the simulated AWS is not ready: {(folder / 'log').read_text(errors='replace').strip()[-2000:] or 'its log is empty'}")
         time.sleep(_LOOK)
     return True
 
@@ -86,7 +86,7 @@ def stop(folder: Path) -> None:
             time.sleep(_LOOK)
     _STARTED[:] = [each for each in _STARTED if each.poll() is None]
     if running(folder):
-        raise ProcessError(f"the simulated AWS does not end: {running(folder)}")
+        raise ProcessError(f"the simulated AWS did not stop; its processes are {running(folder)}")
     for pid in _balancers(folder):
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)

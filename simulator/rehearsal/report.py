@@ -29,9 +29,9 @@ def lines(ran: Ran, asked: Asked, addresses: Sequence[str]) -> list[str]:
     """For a terminal. ``addresses``: commands that get an answer."""
     found = [f"Rehearsed: {ran.playbook} in {ran.seconds:.0f} s, {_outcome(ran)}", "", *summary(asked.parts)]
     found += ["", *calls(asked.calls), "", *writes(asked.calls), "", *tasks(ran.tasks)]
-    found += ["", "To know:", *(f"  {each}" for each in asked.notes)] if asked.notes else []
-    found += ["", f"Against AWS's models: {len(asked.violations) or 'nothing'}", *(f"  {each}" for each in asked.violations)]
-    return found + (["", "Ask it:", *(f"  {each}" for each in addresses)] if addresses else [])
+    found += ["", "Notes:", *(f"  {each}" for each in asked.notes)] if asked.notes else []
+    found += ["", f"Violations of AWS's models: {len(asked.violations) or 'none'}", *(f"  {each}" for each in asked.violations)]
+    return found + (["", "Try these commands:", *(f"  {each}" for each in addresses)] if addresses else [])
 
 
 def _outcome(ran: Ran) -> str:
@@ -45,7 +45,7 @@ def calls(made: Iterable[Call]) -> list[str]:
     asked, written = Counter(each.service for each in everything), Counter(each.service for each in everything if each.write)
     width = max(map(len, asked), default=0)
     rows = [f"  {service:<{width}} {number:>5} calls {written[service]:>4} writes" for service, number in sorted(asked.items())]
-    return [f"AWS was asked: {len(everything)} calls, {sum(written.values())} of them writes", *rows]
+    return [f"AWS received {len(everything)} calls, {sum(written.values())} of them writes", *rows]
 
 
 def writes(made: Iterable[Call]) -> list[str]:

@@ -19,7 +19,7 @@ _SECONDS, _LOOK = 120.0, 0.3
 def forwarded(corefile: str, resolver: str) -> str:
     """The Corefile with everything that is not the cluster's own asked of ``resolver`` ("address:port"). Raises RehearsalError."""
     if not _FORWARD.search(corefile):
-        raise RehearsalError("the cluster's CoreDNS forwards nothing: its Corefile has no line that begins with: forward .")
+        raise RehearsalError("the cluster's CoreDNS forwards no queries: its Corefile has no line that begins with: forward .")
     return _FORWARD.sub(rf"\g<1>{resolver}\g<3>", corefile)
 
 
@@ -37,7 +37,7 @@ def ensure(kubeconfig: Path, resolver: str) -> bool:
     cluster.merge(_coredns(cluster, DEPLOYMENT), {"spec": {"template": {"metadata": {"annotations": annotations}}}})
     while not _rolled_out(_coredns(cluster, DEPLOYMENT)):
         if time.monotonic() > ends:
-            raise RehearsalError("CoreDNS did not take its new configuration: kubectl -n kube-system rollout status deployment/coredns")
+            raise RehearsalError("CoreDNS did not load its new configuration; check it with: kubectl -n kube-system rollout status deployment/coredns")
         time.sleep(_LOOK)
     return True
 

@@ -47,7 +47,7 @@ class Rehearsal:
         self.folders, self.say, self.outside = Folders(checkout, environment), say, outside
         if not (self.folders.inventory / "hosts.yml").exists():
             there = sorted(each.parent.name for each in (checkout / "inventories").glob("*/hosts.yml"))
-            raise RehearsalError(f"there is no environment {environment or '(none was named)'}; there are {', '.join(there)}: make rehearse ENV=prod")
+            raise RehearsalError(f"there is no environment {environment or '(none was named)'}; choose one of {', '.join(there)}: make rehearse ENV=prod")
 
     def run(self, wanted: Wanted) -> int:
         """The status of the playbook; 1 if AWS was asked what its models don't know."""
@@ -59,9 +59,9 @@ class Rehearsal:
     def rehearse(self, wanted: Wanted) -> tuple[playbook.Ran, report.Asked]:
         """Run the playbook; return its outcome and the calls that AWS got meanwhile."""
         if wanted.faults and not wanted.faults.is_file():
-            raise RehearsalError(f"there is no file {wanted.faults} with what shall go wrong; simulator/README.md says how one is written")
+            raise RehearsalError(f"the faults file {wanted.faults} does not exist; see simulator/README.md for its format")
         if not (self.folders.checkout / wanted.playbook).is_file():
-            raise RehearsalError(f"there is no playbook {wanted.playbook}; site.yml is one, and playbooks/teardown.yml")
+            raise RehearsalError(f"there is no playbook {wanted.playbook}; name one such as site.yml or playbooks/teardown.yml")
         self._lock()
         self.have()
         return self.play(wanted)
@@ -81,9 +81,9 @@ class Rehearsal:
         """Everything that stands for AWS, and what an account has before anybody runs anything."""
         folders = self.folders
         if folders.world.exists() and not process.ready(folders.world) and process.state(folders.world):
-            self.say(f"The simulated AWS of {folders.environment} has ended, and all that was in it is gone: beginning anew.")
+            self.say(f"The simulated AWS of {folders.environment} has stopped and lost its resources. Starting with an empty account.")
             self.remove()
-        self.say(f"Having what stands for AWS: {folders.name}.")
+        self.say(f"Preparing the simulated AWS: {folders.name}.")
         self._machine(
             "machine.yml", folders.inventory, rehearsal_ports=asdict(facts.ports(folders.ports, folders.environment, _free)), rehearsal_outside=self.outside
         )
@@ -91,7 +91,7 @@ class Rehearsal:
         resolver.ensure(folders.kubeconfig, f"{state['address']}:{state['ports']['dns']}")
         known = facts.read(folders.facts)
         assumed = account.prepare(state["url"], Path(state["credentials_file"]).read_text(), known)
-        self.say(f"Assumed of account {known.account}: {'; '.join(assumed) or 'nothing'}.")
+        self.say(f"Assumed to exist in account {known.account}: {'; '.join(assumed) or 'nothing'}.")
         keys = account.with_profile(Path(state["credentials_file"]).read_text(), known.profile)
         files.write(folders.credentials, keys)
         region = {"AWS_REGION": known.region, "AWS_DEFAULT_REGION": known.region}  # boto3 reads the one, everything else the other
@@ -128,7 +128,7 @@ class Rehearsal:
             if not self.folders.facts.exists() and not self.folders.world.exists():  # it was refused before anything was made
                 shutil.rmtree(self.folders.around)
                 raise RehearsalError(why)
-            raise RehearsalError(f"{why}\nthat was while what stands for AWS was made or removed; all of it is in {log}")
+            raise RehearsalError(f"{why}\ncreating or removing the simulated AWS failed; the full log is in {log}")
 
     def _play(self, wanted: Wanted, environment: Mapping[str, str]) -> playbook.Ran:
         """The playbook as a person types it, but for the folder of its state: that of the environment itself is not touched."""
@@ -143,7 +143,7 @@ class Rehearsal:
         proxy = state["environment"]["HTTPS_PROXY"]
         asks = [f"curl --proxy {proxy} --cacert {state['ca_file']} {each['url']}" for each in services if each.get("url")]
         kubectl = f"{self.folders.around}/bin/kubectl --kubeconfig {self.folders.state}/kubeconfig get pods --all-namespaces"
-        return [*asks, f". {self.folders.variables}    # then curl, aws and kubectl are those of {self.folders.environment}:", kubectl] if asks else []
+        return [*asks, f". {self.folders.variables}    # connects curl, aws and kubectl to {self.folders.environment}:", kubectl] if asks else []
 
     def _lock(self) -> None:
         name = self.folders.environment
@@ -166,7 +166,7 @@ def _exchange(request: urllib.request.Request) -> Any:
             return json.load(answer)
     except urllib.error.HTTPError as error:
         with error:
-            raise RehearsalError(f"the simulated AWS takes no {request.full_url}: {error.read().decode(errors='replace')}") from None
+            raise RehearsalError(f"the simulated AWS rejected the request to {request.full_url}: {error.read().decode(errors='replace')}") from None
     except OSError as error:
         raise RehearsalError(f"the simulated AWS does not answer at {request.full_url}: {error}") from None
 

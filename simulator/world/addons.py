@@ -32,22 +32,22 @@ class Row:
 TABLE: Mapping[str, Row] = {
     "coredns": Row(("Deployment", "kube-system", "coredns")),
     "kube-proxy": Row(("DaemonSet", "kube-system", "kube-proxy")),
-    "vpc-cni": Row(reason="pods get their addresses from the cluster's own network; there is no VPC for them to be in"),
-    "eks-pod-identity-agent": Row(state=STAND_IN, reason="associations decide what the stand-in of External Secrets may read; pods get no AWS credentials"),
+    "vpc-cni": Row(reason="pods get their addresses from the cluster's own network; there is no real VPC"),
+    "eks-pod-identity-agent": Row(state=STAND_IN, reason="associations control the access of the External Secrets stand-in; pods get no AWS credentials"),
     "aws-ebs-csi-driver": Row(state=STAND_IN, reason="volumes are folders of this machine"),
     "aws-efs-csi-driver": Row(state=STAND_IN, reason="volumes are folders of this machine"),
     "snapshot-controller": Row(("Deployment", "kube-system", "volume-provisioner"), reason="the cluster takes no snapshots"),
     "metrics-server": Row(
         ("Deployment", "kube-system", "metrics-server"),
-        reason="the node image has none: it can be built from source, and no role does; autoscalers keep their replicas",
+        reason="the node image lacks it: it can be built from source, but no role builds it; autoscalers keep their replicas",
     ),
-    "kube-state-metrics": Row(reason="it can't be built from what Go's module proxy has"),
-    "cert-manager": Row(reason="it can't be built from what Go's module proxy has"),
-    "external-dns": Row(reason="no role makes records by it: Route 53 is written by the playbook"),
-    "amazon-cloudwatch-observability": Row(reason="there is no CloudWatch to take what it would send"),
+    "kube-state-metrics": Row(reason="it can't be built from the sources in Go's module proxy"),
+    "cert-manager": Row(reason="it can't be built from the sources in Go's module proxy"),
+    "external-dns": Row(reason="no role uses it: the playbook writes the Route 53 records"),
+    "amazon-cloudwatch-observability": Row(reason="there is no CloudWatch to receive its data"),
     "aws-secrets-store-csi-driver-provider": Row(reason="the driver can't be built here; External Secrets has a stand-in"),
 }
-_UNKNOWN = Row(reason="the simulator knows nothing of it but what EKS's catalogue says")
+_UNKNOWN = Row(reason="the simulator has only its entry in EKS's catalogue")
 
 
 class Addons:
@@ -80,12 +80,12 @@ def part_of(addon: Mapping[str, Any], workload: Callable[[str, str, str], Object
     try:
         found = workload(*row.workload)
     except WorldError as error:
-        return Part(name, NOT_RUN, f"whether {where} is there could not be seen: {error}")
+        return Part(name, NOT_RUN, f"could not check whether {where} exists: {error}")
     if found is None:
         return Part(name, NOT_RUN, row.reason or f"the cluster has no {where}")
     ready, wanted = _running(found)
     told = f"the cluster's own {where}, {_images(found)}, {ready} of {wanted} ready; EKS was asked for {addon['addonVersion']}"
-    return Part(name, REAL, f"{told}, and its configuration changes nothing" if addon.get("configurationValues") else told)
+    return Part(name, REAL, f"{told}, and its configuration has no effect" if addon.get("configurationValues") else told)
 
 
 def _running(found: Object) -> tuple[int, int]:

@@ -79,7 +79,7 @@ class Control:
         if request.method == "DELETE" and name.startswith("places/"):
             self._places.remove(name.removeprefix("places/"))
             return _json(200, self._places.shown())
-        return _json(404, {"message": f"there are GET {PATH}; POST {PATH}/places; DELETE {PATH}/places/<name>"})
+        return _json(404, {"message": f"the endpoints are GET {PATH}; POST {PATH}/places; DELETE {PATH}/places/<name>"})
 
 
 def _json(status: int, content: Any) -> Response:

@@ -53,7 +53,7 @@ class Destinations:
         if host == TRUSTSTORE or (hosts.is_aws(host) and not hosts.is_instance(host)):
             return _ours(host, port, self.simulator)
         if hosts.is_aws(host) or self.names.known(host):
-            raise NowhereError(f"{host}: the simulated AWS has nothing real behind this name")
+            raise NowhereError(f"{host}: the simulated AWS has no real service behind this name")
         return Destination((host, port), real=True)
 
 

@@ -55,7 +55,7 @@ class Server:
         try:
             response = await self._response(query)
         except dns.exception.DNSException as error:  # a record whose value Route 53 would have refused
-            self.report(f"{query.question[0].name}: its records can't be answered: {type(error).__name__}")
+            self.report(f"{query.question[0].name}: can't build a DNS response from its records: {type(error).__name__}")
             response = _failed(dns.message.make_response(query))
         most = min(max(query.payload, _PLAIN_UDP), _MOST_UDP) if udp else 65535
         return response.to_wire(max_size=most, prefer_truncation=True)

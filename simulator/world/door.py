@@ -30,7 +30,7 @@ class Door:
     async def __call__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
             if not await asyncio.to_thread(self.is_open):
-                self.report(f"the cluster's API endpoint lets in nobody from {self.outside}: see eks_endpoint_public_cidrs")
+                self.report(f"the cluster's API endpoint refuses connections from {self.outside}: see eks_endpoint_public_cidrs")
                 return
             server = urlsplit(cluster_of(self.adopted.kubeconfig)[0])
             await pump((reader, writer), await connect((str(server.hostname), server.port or 443)))

@@ -56,7 +56,7 @@ class Adopted:
         try:
             cluster_of(self.kubeconfig)
         except (OSError, ValueError, KeyError, TypeError, StopIteration, yaml.YAMLError) as error:
-            return f"the real cluster of this simulated EKS can't be taken over: its kubeconfig {self.kubeconfig} can't be used ({type(error).__name__})"
+            return f"the simulated EKS can't take over the real cluster: its kubeconfig {self.kubeconfig} can't be used ({type(error).__name__})"
         return ""
 
     def _plane(self, held: Held, now: datetime) -> ControlPlane:

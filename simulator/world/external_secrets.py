@@ -43,12 +43,12 @@ class ExternalSecrets:
     @contextmanager
     def running(self) -> Iterator[None]:
         """In a thread, about once a second."""
-        with looking(self.look, "external-secrets", lambda why: self._report(f"external secrets could not be looked at: {why}")):
+        with looking(self.look, "external-secrets", lambda why: self._report(f"could not reconcile external secrets: {why}")):
             yield
 
     def parts(self) -> list[Part]:
         """For the registry of parts."""
-        return [Part("External Secrets Operator", STAND_IN, "the simulator does what it would: Secrets Manager, by Pod Identity and its role's policies")]
+        return [Part("External Secrets Operator", STAND_IN, "the simulator reads Secrets Manager in its place, with Pod Identity and its role's policies")]
 
     def look(self) -> list[str]:
         """Raises WorldError if the cluster doesn't answer; the next look tries again."""
@@ -95,7 +95,7 @@ class ExternalSecrets:
         if metadata.get("deletionTimestamp"):
             return self._finalize(cluster, manifest, live)
         if not scene.is_managed(manifest):
-            self._report(f"ExternalSecret {metadata['namespace']}/{metadata['name']}: its store is another controller's, nobody looks at it")
+            self._report(f"ExternalSecret {metadata['namespace']}/{metadata['name']}: ignored, because its store belongs to another controller")
             return []
         if live is None:
             live = cluster.get(_SECRET, metadata["namespace"], _target_name(manifest))

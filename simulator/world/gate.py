@@ -43,7 +43,7 @@ class Gate:
         try:
             destination = await asyncio.to_thread(self.destinations.find, name, PORT)
             if destination.real or not destination.ends_tls:
-                raise NowhereError(f"{name or 'no name'}: asked of the gate for pods, where only AWS answers")
+                raise NowhereError(f"{name or 'no name'}: the gate for pods serves only host names of AWS")
             await pump((reader, writer), await connect(destination.address))
         except NowhereError as error:
             self.traffic.problem(str(error))

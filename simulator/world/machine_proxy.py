@@ -25,7 +25,7 @@ def proxy_of(scheme: str, address: tuple[str, int], environment: Mapping[str, st
     found = urlsplit(given if "//" in given else f"//{given}", "http")
     if found.scheme != "http" or not found.hostname:
         # Without the address: it may hold a password.
-        raise NowhereError(f"{scheme}_proxy is no address of an HTTP proxy; write it as http://host:port")
+        raise NowhereError(f"{scheme}_proxy is not the address of an HTTP proxy; write it as http://host:port")
     return found
 
 

@@ -63,7 +63,7 @@ class Nodes:
     @contextmanager
     def running(self) -> Iterator[None]:
         """In a thread, about once a second."""
-        with looking(self.look, "nodes", lambda why: self._report(f"nodes are not as pods want them yet: {why}")):
+        with looking(self.look, "nodes", lambda why: self._report(f"could not provide nodes for pods yet: {why}")):
             yield
 
     def look(self) -> None:

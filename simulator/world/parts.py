@@ -22,7 +22,7 @@ class Part:
 
     def __post_init__(self) -> None:
         if self.state not in _ORDER:
-            raise ValueError(f"{self.name}: {self.state!r} is none of {', '.join(_ORDER)}")
+            raise ValueError(f"{self.name}: {self.state!r} is not one of {', '.join(_ORDER)}")
 
 
 class Parts:

@@ -28,7 +28,7 @@ class Place:
 def read(document: Any) -> Place:
     """From JSON: {"address": "10.89.0.1", "ports": {"443": "127.0.0.1:8443"}}. Raises ValueError."""
     if not isinstance(document, dict) or not {"address"} <= document.keys() <= {"address", "ports"}:
-        raise ValueError('a place is {"address": an IPv4 address, "ports": {"443": "8443" or "host:8443"}}')
+        raise ValueError('a place must be {"address": an IPv4 address, "ports": {"443": "8443" or "host:8443"}}')
     place = Place(str(ipaddress.IPv4Address(document["address"])), {int(port): str(to) for port, to in (document.get("ports") or {}).items()})
     for port in place.ports:
         place.target(port)

@@ -57,7 +57,7 @@ class Reconciler:
             wanted = bindings.wanted(held[1], spaces) if held else []
             unknown = bindings.not_enforced(held[1]) if held else []
         if unknown:
-            self._report(f"access policies that are accepted and mean nothing in the real cluster: {', '.join(unknown)}")
+            self._report(f"these access policies are accepted but have no effect in the real cluster: {', '.join(unknown)}")
         written = [_apply(cluster, each) for each in wanted if not _same(there.get(_key(each)), each)]
         keys = {_key(each) for each in wanted}
         return written + [_delete(cluster, each) for key, each in there.items() if key not in keys]

@@ -99,7 +99,7 @@ class _World:
             else:
                 self.ports[name] = _port(str(found))
                 return found
-        raise AssertionError("a port is given, or it is any")
+        raise AssertionError("unreachable: the last attempt listens or raises")
 
     def start(self) -> State:
         url = self.listen("simulator", lambda port: serving(self.control.plain, port))

@@ -70,23 +70,23 @@ def read(file: Path) -> Settings:
 def _checked(document: Any) -> Settings:
     known = [each.name for each in fields(Settings)]
     if not isinstance(document, dict) or document.keys() - set(known):
-        wrong = ", ".join(sorted(document.keys() - set(known))) if isinstance(document, dict) else "no object"
-        raise ValueError(f"it has {wrong}; there are {', '.join(known)}")
+        wrong = ", ".join(sorted(document.keys() - set(known))) if isinstance(document, dict) else "no JSON object"
+        raise ValueError(f"it has {wrong}; the valid keys are {', '.join(known)}")
     ports = {str(name): int(port) for name, port in document.get("ports", {}).items()}
     if ports.keys() - set(PORTS):
-        raise ValueError(f"ports has {', '.join(sorted(ports.keys() - set(PORTS)))}; there are {', '.join(PORTS)}")
+        raise ValueError(f"ports has {', '.join(sorted(ports.keys() - set(PORTS)))}; the valid names are {', '.join(PORTS)}")
     if any(not 0 <= port < 65536 for port in ports.values()):
-        raise ValueError("a port is between 1 and 65535, or 0 for any")
+        raise ValueError("a port must be between 1 and 65535, or 0 for any free port")
     if document.get("registry") and urlsplit(document["registry"]).scheme not in ("http", "https"):
         raise ValueError(f"registry is {document['registry']!r}; write a URL, such as https://localhost:5001")
     if document.get("outside"):
         ipaddress.ip_address(document["outside"])
     images = {str(name): str(stands) for name, stands in document.get("images", {}).items()}
     if not all("@sha256:" in stands for stands in images.values()):
-        raise ValueError('images has what is no repository@sha256:...; write {"ghcr.io/team/tool": "tool@sha256:..."}')
+        raise ValueError('images has a value that is not repository@sha256:...; write {"ghcr.io/team/tool": "tool@sha256:..."}')
     for name in ("databases", "growing"):
         if not isinstance(document.get(name, False), bool):
-            raise ValueError(f"{name} is true or false")
+            raise ValueError(f"{name} must be true or false")
     return Settings(
         **{name: str(document[name]) for name in _TEXTS if document.get(name)},
         address=str(ipaddress.IPv4Address(document.get("address") or "127.0.0.1")),

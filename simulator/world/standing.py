@@ -13,30 +13,30 @@ from simulator.world.parts import NOT_RUN, REAL, STAND_IN, Part
 from simulator.world.settings import Settings
 
 _ALWAYS = (
-    Part("AWS's APIs", STAND_IN, "answered by this machine; requests and answers are held against botocore's service models"),
-    Part("Route 53", REAL, "a name server that answers from the records; it knows nothing of registrars and delegation"),
-    Part("ACM", STAND_IN, "issued when its validation records are in Route 53; the certificate that is served is of the world's own authority"),
-    Part("IAM policies", NOT_RUN, "kept, and asked only for what External Secrets reads; whoever runs this may do everything"),
+    Part("AWS's APIs", STAND_IN, "served by this machine; requests and responses are checked against botocore's service models"),
+    Part("Route 53", REAL, "a name server that answers from the records; registrars and delegation are not simulated"),
+    Part("ACM", STAND_IN, "issues a certificate once its validation records are in Route 53; the served certificate comes from a local authority"),
+    Part("IAM policies", NOT_RUN, "stored, but evaluated only for External Secrets and the tags of load balancers; they do not restrict your own calls"),
     Part("KMS", STAND_IN, "keys exist and have policies; nothing is encrypted with them"),
-    Part("CloudWatch Logs", NOT_RUN, "log groups exist; nobody writes to them"),
-    Part("VPC", NOT_RUN, "subnets, NAT gateways and security groups exist; packets take this machine's networks"),
+    Part("CloudWatch Logs", NOT_RUN, "log groups exist; they receive no logs"),
+    Part("VPC", NOT_RUN, "subnets, NAT gateways and security groups exist; traffic uses this machine's networks"),
 )
 
 
 def parts(simulator: Simulator, settings: Settings) -> Iterator[Part]:
     yield from _ALWAYS
     if settings.registry:
-        yield Part("ECR", REAL, "images lie in a registry of this machine, with ECR's tokens and rules in front; nothing is scanned, nothing expires")
+        yield Part("ECR", REAL, "images are in a registry on this machine, behind ECR's tokens and rules; nothing is scanned, nothing expires")
     for name in settings.images:
-        yield Part(name, STAND_IN, "an image that answers its probes and does nothing: what the program would do, the simulator does")
+        yield Part(name, STAND_IN, "an image that only answers its probes; the simulator does the program's work")
     if settings.volumes:
         yield Part("volumes of EBS and EFS", STAND_IN, "folders of this machine")
     if settings.kubeconfig:
-        yield Part("EKS cluster", REAL, "the embedded cluster, on this machine's containers; access entries decide who may do what there")
+        yield Part("EKS cluster", REAL, "the embedded cluster, on this machine's containers; access entries control its permissions")
         yield Part(
             "EKS Auto Mode", STAND_IN, "nodes of the embedded cluster: one at first, and another when pods wait for it; network policies are not enforced"
         )
     with simulator.lock:
         balancers = [each for backend in elbv2_backends[simulator.world.account_id].values() for each in backend.load_balancers.values()]
     for each in balancers:
-        yield Part(f"load balancer {each.name}", STAND_IN, "Traefik, with routes and order of an ALB; it leads to pods by NodePorts")
+        yield Part(f"load balancer {each.name}", STAND_IN, "Traefik, with the routes and rule order of an ALB; it reaches pods through NodePorts")

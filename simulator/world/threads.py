@@ -29,7 +29,7 @@ def looking(look: Callable[[], object], name: str, trouble: Callable[[str], None
             except WorldError as error:
                 trouble(str(error))
             except Exception as error:
-                trouble(f"{type(error).__name__}, and it is not looked at again: the log of the simulated AWS says where")
+                trouble(f"{type(error).__name__} stopped this controller; see the traceback in the log of the simulated AWS")
                 raise
 
     thread = threading.Thread(target=work, name=name, daemon=True)

@@ -53,7 +53,7 @@ class Upstream:
         try:
             known = json.loads(self.auth_file.read_text())["auths"].get(self.netloc) or {}
         except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-            raise WorldError(f"{self.auth_file} has no credentials as Docker's config.json has them: {type(error).__name__}") from None
+            raise WorldError(f"{self.auth_file} has no credentials in the format of Docker's config.json: {type(error).__name__}") from None
         return {"Authorization": f"Basic {known['auth']}"} if known.get("auth") else {}
 
     def connection(self, seconds: float = _STREAM_SECONDS) -> http.client.HTTPConnection:
@@ -72,7 +72,7 @@ class Upstream:
     def put_manifest(self, repository: str, target: str, body: bytes, media_type: str) -> None:
         status, _, _ = self._ask("PUT", f"/v2/{repository}/manifests/{target}", {"Content-Type": media_type}, body)
         if status == 404:
-            raise WorldError(f"{self.url} takes no manifest for {repository}")
+            raise WorldError(f"{self.url} rejected the manifest for {repository}")
 
     def delete_manifest(self, repository: str, digest: str) -> None:
         """Delete a manifest if the registry lets anybody delete."""
@@ -90,7 +90,7 @@ class Upstream:
             try:
                 found += json.loads(body)["tags"] or []
             except (ValueError, KeyError, TypeError):
-                raise WorldError(f"{self.url}{path} is answered with something that is no list of tags; is it a registry?") from None
+                raise WorldError(f"{self.url}{path} did not return a list of tags; is it a registry?") from None
             following = re.search(r'<([^>]+)>[^<]*rel="?next', headers.get("Link", ""))  # RFC 8288
             path = urlsplit(following[1])._replace(scheme="", netloc="").geturl() if following else ""
         return found

@@ -49,7 +49,7 @@ class Volumes:
     @contextmanager
     def running(self) -> Iterator[None]:
         """In a thread, about once a second."""
-        with looking(self.look, "volumes", lambda why: self._report(f"volumes are not as pods want them yet: {why}")):
+        with looking(self.look, "volumes", lambda why: self._report(f"could not provide volumes for pods yet: {why}")):
             yield
 
     def look(self) -> None:

@@ -107,7 +107,7 @@ def _unresolved(snapshot: Snapshot, route: Object) -> Iterator[tuple[str, str]]:
         for backend in rule.get("backendRefs") or []:
             where = backend.get("namespace") or here
             if (backend.get("group") or "", backend.get("kind", "Service")) != ("", "Service"):
-                yield "InvalidKind", f"backend {backend['name']} is no Service"
+                yield "InvalidKind", f"backend {backend['name']} is not a Service"
             elif where != here and not _granted(snapshot, here, where, backend["name"]):
                 yield "RefNotPermitted", f"no ReferenceGrant in {where} lets routes of {here} lead to Service {backend['name']}"
             elif snapshot.find(SERVICE, where, backend["name"]) is None:

@@ -36,7 +36,7 @@ class Keeper:
     def running(self) -> Iterator[None]:
         """In a thread, about once a second. At the end nothing serves any more."""
         try:
-            with looking(self.look, "load balancers", lambda why: self._report(f"load balancers are not as Gateways want them yet: {why}")):
+            with looking(self.look, "load balancers", lambda why: self._report(f"load balancers do not match their Gateways yet: {why}")):
                 yield
         finally:
             self.stop()

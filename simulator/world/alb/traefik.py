@@ -76,7 +76,7 @@ class Traefik:
         routers = {**wanted["routers"], "shown": {"entryPoints": ["own"], "rule": f'Path("{mark}")', "service": "ping@internal"}}
         files.write(self._folder / "next.yml", json.dumps({"http": {**wanted, "routers": routers}, "tls": tls}))
         (self._folder / "next.yml").replace(self._folder / "dynamic" / "routes.yml")
-        self._until(lambda: _answers(self._own, mark), "take its routes")
+        self._until(lambda: _answers(self._own, mark), "load its routes")
         self._shown = mark
 
     def served(self) -> dict[str, list[Request]]:
@@ -124,7 +124,7 @@ class Traefik:
                 return
             time.sleep(0.02)
         last = (self._folder / "log").read_text(errors="replace").splitlines()[-3:]
-        raise WorldError(f"traefik does not {what}: {' / '.join(last) or 'it says nothing'}")
+        raise WorldError(f"traefik does not {what}: {' / '.join(last) or 'its log is empty'}")
 
 
 def _listens(port: int) -> bool:

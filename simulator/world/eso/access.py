@@ -158,7 +158,7 @@ def _iam(role: str) -> Any:
 def _role(arn: str) -> Any:
     found = next((each for each in _iam(arn).roles.values() if each.arn == arn), None)
     if found is None:
-        raise AccessError(f"AccessDenied: the role {arn} is not there")
+        raise AccessError(f"AccessDenied: the role {arn} does not exist")
     return found
 
 

@@ -50,7 +50,7 @@ def _statements(document: Any) -> list[dict[str, Any]]:
 def _fits(statement: Mapping[str, Any], ask: Ask) -> bool:
     principal = statement.get("Principal")
     if "NotPrincipal" in statement:
-        raise UndecidedError("a policy has NotPrincipal, which is not understood here")
+        raise UndecidedError("a policy has NotPrincipal, which the simulator does not support")
     if principal is not None and not _principal(principal, ask):
         return False
     actions = _list(statement.get("Action", [])) or _list(statement.get("NotAction", []))
@@ -76,7 +76,7 @@ def _condition(operator: str, key: str, values: list[Any], ask: Ask) -> bool:
     if plain == "Null":
         return (actual is None) is (str(values[0]).lower() == "true")
     if plain not in (*_LIKE, *_EXACT):
-        raise UndecidedError(f"a policy has the condition operator {operator}, which is not understood here")
+        raise UndecidedError(f"a policy has the condition operator {operator}, which the simulator does not support")
     negative = "Not" in plain
     if actual is None:
         return negative or operator.endswith("IfExists")

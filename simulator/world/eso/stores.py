@@ -64,7 +64,7 @@ def problem(store: Object, operator: Operator) -> None:
     if aws.get("service", "SecretsManager") != "SecretsManager":
         odd.append(f"spec.provider.aws.service {aws['service']}")
     if odd:
-        text = f"{', '.join(odd)}: not understood by the simulator, which stands for AWS Secrets Manager with Pod Identity"
+        text = f"{', '.join(odd)}: not understood by the simulator, which supports only AWS Secrets Manager with Pod Identity"
         raise StoreError(f"unable to create client: {text}", text)
     if aws.get("region") not in operator.regions:
         raise StoreError("unable to create client", f"region not found: {aws.get('region')}")
@@ -92,7 +92,7 @@ def session(store: Object, operator: Operator) -> Session:
     found = access.of_pod(operator.cluster, *operator.account, operator.now)
     if not operator.informed:
         where = "/".join(operator.account)
-        raise AccessError(f"no credentials for service account {where}: its pod was created before the Pod Identity association counted")
+        raise AccessError(f"no credentials for service account {where}: its pod was created before the Pod Identity association took effect")
     for role in (*(aws.get("additionalRoles") or ()), *([aws["role"]] if aws.get("role") else ())):
         found = access.assume(found, str(role), "external-secrets-provider-aws")
     return found

@@ -45,7 +45,7 @@ def filled(text: str, data: Mapping[str, bytes]) -> str:
             for name in functions:
                 result = _FUNCTIONS[name](result)
         except ValueError:
-            raise TemplateError(f'could not execute template: key "{key}" is not what {" | ".join(functions) or "text"} needs') from None
+            raise TemplateError(f'could not execute template: key "{key}" is not valid input for {" | ".join(functions) or "text"}') from None
         return result
 
     return _ACTION.sub(value, text)

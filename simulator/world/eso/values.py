@@ -29,7 +29,7 @@ def property_of(text: str, path: str, key: str) -> bytes:
         raw = members.get(part)
         members = _try_members(raw or "")
     if raw is None and _PATTERNS.search(path):
-        raise ContentError(f"property {path}: of paths only names with dots between them are understood here")
+        raise ContentError(f"property {path}: the simulator supports only paths of names separated by dots")
     if raw is None:
         raise ContentError(f"key {path} does not exist in secret {key}")
     return _shown(raw, numbers=True)
@@ -40,7 +40,7 @@ def members_of(text: str, key: str) -> dict[str, bytes]:
     try:
         return {name: _shown(raw) for name, raw in _members(text).items()}
     except ValueError:
-        raise ContentError(f"unable to unmarshal secret {key}: it is no JSON object") from None
+        raise ContentError(f"unable to unmarshal secret {key}: it is not a JSON object") from None
 
 
 def converted(found: dict[str, bytes], strategy: str) -> dict[str, bytes]:

@@ -130,7 +130,7 @@ def problems(manifest: Object) -> list[str]:
     for path, values in _VALUES.items():
         value = _at(spec, path)
         if value and value not in values:
-            found.append(f"spec.{path} is {value}; there are {', '.join(values)}")
+            found.append(f"spec.{path} is {value}; use one of {', '.join(values)}")
     for remote in (*(each.get("remoteRef") or {} for each in spec.get("data") or ()), *(each.get("extract") or {} for each in spec.get("dataFrom") or ())):
         if remote.get("metadataPolicy", "None") != "None":
             found.append(f"metadataPolicy {remote['metadataPolicy']} is not understood by the simulator")

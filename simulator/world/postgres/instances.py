@@ -92,7 +92,7 @@ class Databases:
         with self._lock:
             self._instances[facts.name] = instance
         if facts.version.partition(".")[0] != str(found.major):
-            self._report(f"RDS instance {facts.name[2]}: asked for PostgreSQL {facts.version}, it is this machine's {found.version}")
+            self._report(f"RDS instance {facts.name[2]}: asked for PostgreSQL {facts.version}, but runs this machine's {found.version}")
         verifier = _verifier(facts.password)
         instance.worker.submit(self._guarded, instance, lambda: self._make(instance, verifier))
 

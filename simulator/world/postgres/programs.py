@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 DEBIAN = Path("/usr/lib/postgresql")
-MISSING = "this machine has no PostgreSQL server to stand behind the simulated RDS; install Debian's package postgresql"
+MISSING = "this machine has no PostgreSQL server for the simulated RDS; install Debian's package postgresql"
 _SECONDS = 30
 
 
@@ -62,7 +62,7 @@ def unprivileged() -> dict[str, Any]:
         except KeyError:
             continue
         return {"user": found.pw_uid, "group": found.pw_gid, "extra_groups": []}
-    raise OSError("there is no user postgres and no user nobody, and PostgreSQL refuses to be run by root")
+    raise OSError("neither the user postgres nor the user nobody exists, and PostgreSQL refuses to run as root")
 
 
 @cache

@@ -112,7 +112,7 @@ def test_accounts_and_people_get_other_names() -> None:
     assert same == "arn:aws:sts::000000000001:assumed-role/Admin/somebody@example.com 000000000001 000000000002 10.0.0.1 203.0.113.1 vpc-0210987654321aaaa"
 
 
-@pytest.mark.parametrize(("content", "says"), [("{", "is no record of"), ('{"format": 2}', "has format 2, and this version reads format 1")])
+@pytest.mark.parametrize(("content", "says"), [("{", "is not a recording of"), ('{"format": 2}', "has format 2, and this version reads format 1")])
 def test_other_files_are_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str], content: str, says: str) -> None:
     (tmp_path / "x.json").write_text(content)
     assert main(["--replay", str(tmp_path / "x.json")]) == 2

@@ -77,7 +77,7 @@ def test_pods_ask_the_simulated_aws() -> None:
 
 
 def test_a_coredns_that_forwards_nothing() -> None:
-    with pytest.raises(RehearsalError, match="forwards nothing"):
+    with pytest.raises(RehearsalError, match="forwards no queries"):
         resolver.forwarded(".:53 {\n    errors\n}\n", "10.89.0.1:53")
 
 
@@ -100,8 +100,8 @@ def test_an_account_has_its_zone_and_its_people() -> None:
     ("arn", "said"),
     [
         ("arn:aws:iam::999999999999:role/admins", "belongs to account 999999999999"),
-        ("arn:aws:sts::123456789012:assumed-role/a/b", "is no role and no user"),
-        ("admins", "is no role and no user"),
+        ("arn:aws:sts::123456789012:assumed-role/a/b", "is not an IAM role or user"),
+        ("admins", "is not an IAM role or user"),
     ],
 )
 def test_people_who_cannot_be(arn: str, said: str) -> None:
@@ -138,14 +138,14 @@ def test_what_a_run_ends_with() -> None:
     assert said[0] == "Rehearsed: site.yml in 61 s, status 0, changed 1, failures 0"
     text = "\n".join(said)
     for line in (
-        "AWS was asked: 4 calls, 3 of them writes",
+        "AWS received 4 calls, 3 of them writes",
         "  ec2     2 calls    2 writes",
         "  ec2 Subnet vpc-1: CreateSubnet (2x)",
         "  eks Cluster prod: CreateCluster",
         "Tasks: 1 executed, 1 skipped:",
         "  Ensure the kind cluster: cluster_provider == 'kind'",
         "  PostgreSQL is another",
-        "Against AWS's models: 1",
+        "Violations of AWS's models: 1",
         "  eks CreateCluster: no such parameter",
         "  curl https://hello.example.com/",
     ):
@@ -155,7 +155,7 @@ def test_what_a_run_ends_with() -> None:
 def test_a_run_that_did_nothing() -> None:
     said = report.lines(report.Ran("site.yml", 4, 0.6), report.Asked([], [], [], []), [])
     assert said[0] == "Rehearsed: site.yml in 1 s, status 4"
-    assert {"Written: nothing", "Tasks: 0 executed, 0 skipped", "Against AWS's models: nothing"} <= set(said)
+    assert {"Written: nothing", "Tasks: 0 executed, 0 skipped", "Violations of AWS's models: none"} <= set(said)
 
 
 def plugin() -> Any:
@@ -233,10 +233,10 @@ def test_a_simulated_aws_that_cannot_start_says_why(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("arguments", "said"),
     [
-        ((), "there is no environment (none was named); there are dev, local, prod, stage"),
+        ((), "there is no environment (none was named); choose one of dev, local, prod, stage"),
         (("prdo",), "there is no environment prdo"),
         (("prod", "--playbook", "sight.yml"), "there is no playbook sight.yml"),
-        (("prod", "--faults", "none.json"), "there is no file none.json"),
+        (("prod", "--faults", "none.json"), "the faults file none.json does not exist"),
     ],
 )
 def test_what_cannot_be_rehearsed_touches_nothing(arguments: tuple[str, ...], said: str) -> None:

@@ -116,7 +116,7 @@ GOOD = ("Accepted", "ResolvedRefs", "")
             [],
             {"rules": [{"backendRefs": [{"group": "traefik.io", "kind": "TraefikService", "name": "x"}]}]},
             [("https", ("",))],
-            [("Accepted", "InvalidKind", "backend x is no Service")],
+            [("Accepted", "InvalidKind", "backend x is not a Service")],
             id="no Service",
         ),
     ],

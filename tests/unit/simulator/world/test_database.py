@@ -295,7 +295,7 @@ def test_it_says_which_version_it_is(region: Region) -> None:
     if found.major == 17:
         assert region.reports == []
     else:
-        assert region.reports[0] == f"RDS instance orders: asked for PostgreSQL 17.7, it is this machine's {found.version}"
+        assert region.reports[0] == f"RDS instance orders: asked for PostgreSQL 17.7, but runs this machine's {found.version}"
 
 
 def test_a_machine_without_postgresql_says_what_to_install(region: Region, monkeypatch: pytest.MonkeyPatch) -> None:

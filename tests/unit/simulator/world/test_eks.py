@@ -231,7 +231,7 @@ def test_namespaces_that_come_and_changes_by_others(api: KubeApi, world: World) 
     for _ in range(15):
         reconciler.look()
     assert api.objects[binding]["subjects"]
-    assert "access policies that are accepted and mean nothing in the real cluster: AmazonEKSClusterInsightsPolicy" in said[0]
+    assert "these access policies are accepted but have no effect in the real cluster: AmazonEKSClusterInsightsPolicy" in said[0]
 
 
 def test_a_cluster_that_is_away_is_said(world: World, api: KubeApi) -> None:

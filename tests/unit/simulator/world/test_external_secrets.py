@@ -545,7 +545,7 @@ def test_stores_of_another_controller_are_left_alone(operated: Operated) -> None
     operated.store(controller="mine")
     operated.external()
     assert operated.look() == []
-    assert "another controller's" in operated.world.reports[0]
+    assert "its store belongs to another controller" in operated.world.reports[0]
 
 
 def test_values_stand_nowhere_but_in_secrets(operated: Operated) -> None:

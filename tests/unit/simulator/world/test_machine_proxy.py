@@ -48,6 +48,6 @@ def test_each_scheme_has_its_own() -> None:
 
 @pytest.mark.parametrize("given", ["socks5://ada:a-secret@proxy.test", "http://"])
 def test_what_is_no_http_proxy(given: str) -> None:
-    with pytest.raises(NowhereError, match="https_proxy is no address of an HTTP proxy") as caught:
+    with pytest.raises(NowhereError, match="https_proxy is not the address of an HTTP proxy") as caught:
         proxy_of("https", ("example.org", 443), {"https": given})
     assert "a-secret" not in str(caught.value)

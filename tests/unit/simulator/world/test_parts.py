@@ -43,13 +43,13 @@ def test_what_the_cluster_has_is_told_as_it_is(world: Rehearsed) -> None:
     told = "the cluster's own Deployment kube-system/coredns, coredns/coredns:v1.14.3, 1 of 2 ready; EKS was asked for v1.13.2-eksbuild.3"
     assert parts["coredns"].reason == told
     assert "kube-proxy:v1.35.4, 3 of 3 ready" in parts["kube-proxy"].reason
-    assert (parts["metrics-server"].state, "no role does" in parts["metrics-server"].reason) == (NOT_RUN, True)
+    assert (parts["metrics-server"].state, "no role builds it" in parts["metrics-server"].reason) == (NOT_RUN, True)
 
 
 def test_configuration_that_is_not_applied_is_told(world: Rehearsed) -> None:
     _workload(world, "Deployment", "coredns", "coredns/coredns:v1.14.3", readyReplicas=2)
     world.account.eks.create_addon(clusterName="one", addonName="coredns", configurationValues='{"replicaCount": 3}')
-    assert _parts(world)["coredns"].reason.endswith("and its configuration changes nothing")
+    assert _parts(world)["coredns"].reason.endswith("and its configuration has no effect")
 
 
 def test_what_is_not_in_the_cluster_is_not_run(world: Rehearsed) -> None:
@@ -68,7 +68,7 @@ def test_a_cluster_that_refuses_is_the_reason(world: Rehearsed) -> None:
     world.adopted.kubeconfig.unlink()
     part = _parts(world)["coredns"]
     assert part.state == NOT_RUN
-    assert "could not be seen" in part.reason
+    assert "could not check whether" in part.reason
 
 
 def test_every_add_on_of_the_catalogue_has_its_reason() -> None:
@@ -102,5 +102,5 @@ def test_the_summary() -> None:
 
 
 def test_there_are_three_states() -> None:
-    with pytest.raises(ValueError, match="'maybe' is none of real, stand-in, accepted, not run"):
+    with pytest.raises(ValueError, match="'maybe' is not one of real, stand-in, accepted, not run"):
         Part("RDS", "maybe", "")

@@ -92,10 +92,10 @@ def test_a_world_from_its_start_to_its_end(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("settings", "said"),
     [
-        ({"place": {}}, "settings.json: it has place; there are"),
+        ({"place": {}}, "settings.json: it has place; the valid keys are"),
         ({"ports": {"dns": -1}}, "settings.json"),
-        ({"images": {"ghcr.io/team/tool": "tool:v1"}}, "images has what is no repository@sha256"),
-        ({"databases": "yes"}, "databases is true or false"),
+        ({"images": {"ghcr.io/team/tool": "tool:v1"}}, "images has a value that is not repository@sha256"),
+        ({"databases": "yes"}, "databases must be true or false"),
     ],
 )
 def test_settings_that_cannot_be(tmp_path: Path, settings: dict[str, Any], said: str) -> None:

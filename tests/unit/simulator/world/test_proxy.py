@@ -164,8 +164,8 @@ def test_a_proxy_before_this_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
     ("target", "why"),
     [
         ("sts.eu-central-1.amazonaws.com:8443", "AWS is simulated on the ports 443 and 80"),
-        ("prod.aaaaaaaaaa.eu-central-1.rds.amazonaws.com:5432", "nothing real behind this name"),
-        ("shop-1.eu-central-1.elb.amazonaws.com:443", "nothing real behind this name"),
+        ("prod.aaaaaaaaaa.eu-central-1.rds.amazonaws.com:5432", "no real service behind this name"),
+        ("shop-1.eu-central-1.elb.amazonaws.com:443", "no real service behind this name"),
         ("123456789012.dkr.ecr.eu-central-1.amazonaws.com:443", "there is no registry behind the simulated ECR"),
         ("127.0.0.1:1", "127.0.0.1:1 can't be reached"),
     ],
@@ -199,7 +199,7 @@ def test_names_of_route_53_lead_where_they_point(world: World, site: web.Web) ->
         route53.change_resource_record_sets(HostedZoneId=zone, ChangeBatch=batch)
     answer, connection = connected(world, "www.example.com:443")
     connection.close()
-    assert b"nothing real behind this name" in answer
+    assert b"no real service behind this name" in answer
     place = {"shop-1.eu-central-1.elb.amazonaws.com": {"address": "127.0.0.1", "ports": {"80": str(port_of(site.url))}}}
     with urllib.request.urlopen(f"{world.state.url}/_simulator/world/places", json.dumps(place).encode(), timeout=30) as said:
         assert list(json.load(said)) == ["shop-1.eu-central-1.elb.amazonaws.com"]
@@ -210,7 +210,7 @@ def test_names_of_route_53_lead_where_they_point(world: World, site: web.Web) ->
     assert told(world)["passed"] == {}, "it is no part of the real network"
     answer, connection = connected(world, "other.example.com:443")
     connection.close()
-    assert b"nothing real behind this name" in answer, "a zone's names are never asked of the real network"
+    assert b"no real service behind this name" in answer, "a zone's names are never asked of the real network"
 
 
 def test_what_rds_publishes(world: World) -> None:
@@ -245,7 +245,7 @@ def test_pods_come_by_the_gate(world: World) -> None:
 
     assert b"MissingAuthenticationToken" in asked("sts.eu-central-1.amazonaws.com")
     assert asked("example.org") == b""
-    assert [each for each in told(world)["reports"] if "example.org: asked of the gate for pods" in each]
+    assert [each for each in told(world)["reports"] if "example.org: the gate for pods serves only host names of AWS" in each]
 
 
 def test_the_trust_file_has_the_machine_s_roots_too(world: World, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

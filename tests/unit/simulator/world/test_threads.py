@@ -43,4 +43,4 @@ def test_nobody_stops_looking_without_a_word(monkeypatch: pytest.MonkeyPatch) ->
     monkeypatch.setattr(threading, "excepthook", lambda _: ended.set())
     with threads.looking(Looks(KeyError("spec")), "looks", told.append):
         assert ended.wait(10)
-    assert told == ["KeyError, and it is not looked at again: the log of the simulated AWS says where"]
+    assert told == ["KeyError stopped this controller; see the traceback in the log of the simulated AWS"]
