@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""python -m simulator: AWS on a port of this machine, until it is interrupted."""
+"""python -m simulator: serve a simulated AWS on a local port until interrupted."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ def arguments(given: list[str]) -> argparse.Namespace:
 
 @contextmanager
 def started(simulator: Simulator, options: argparse.Namespace) -> Iterator[str]:
-    """Gives the URL. Raises ValueError for what can't be a world."""
+    """Start the server and yield its URL. Raises ValueError if the world's settings are invalid."""
     if not options.world:
         with serving(simulator, options.port) as url:
             yield url
         return
-    from simulator.world import run, settings  # only a world has need of the collection
+    from simulator.world import run, settings  # only a world needs the collection
 
     try:
         with run.running(simulator, options.world.absolute(), settings.read(options.world / "settings.json")) as state:
@@ -51,9 +51,9 @@ def started(simulator: Simulator, options: argparse.Namespace) -> Iterator[str]:
 
 
 def main(given: list[str]) -> int:
-    """Prints the URL as its first line; SIGINT and SIGTERM end it. Status 1 if something went against the service models."""
+    """Print the URL as the first line, and serve until SIGINT or SIGTERM. Return 1 if a message violated the service models."""
     options = arguments(given)
-    gc.set_threshold(50_000)  # each look for garbage walks through AWS's models
+    gc.set_threshold(50_000)  # each garbage collection traverses AWS's models
     simulator = Simulator(clock=ScaledClock(options.speed), account_id=options.account, regions=options.region, log=options.log)
     if options.faults:
         try:

@@ -46,7 +46,7 @@ def modelled(route: Route, *wanted: str) -> tuple[str, int] | None:
 
 
 def invalid(route: Route, message: str) -> Answer:
-    """What AWS says of parameters that are not as they must be."""
+    """Return AWS's error for invalid parameters."""
     found = modelled(route, "ValidationException", "InvalidParameterException", "InvalidInput", "InvalidRequestException")
     by_protocol = {"query": "ValidationError", "ec2": "InvalidParameterValue", "rest-xml": "InvalidRequest"}
     code, status = found or (by_protocol.get(route.protocol, "ValidationException"), 400)

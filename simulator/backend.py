@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backend of our own is built on, and what it knows of the world around it."""
+"""The base class of our own backends, and the simulated AWS that they share."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ State = TypeVar("State")
 
 
 class World:
-    """One simulated AWS: its clock, its account, and the state that our own backends keep in it. ``reset`` forgets the state."""
+    """A simulated AWS: its clock, its account, and the state of our own backends. ``reset`` clears the state."""
 
     def __init__(self, clock: Clock, account_id: str) -> None:
         self.clock = clock
@@ -22,7 +22,7 @@ class World:
         self._states: dict[tuple[type[Any], str, str], Any] = {}
 
     def state(self, kind: type[State], account_id: str, region: str) -> State:
-        """The one ``kind`` of an account and a region; made when first asked for."""
+        """Return the single ``kind`` object of an account and region; create it on first use."""
         key = (kind, account_id, region)
         if key not in self._states:
             self._states[key] = kind()
@@ -48,5 +48,5 @@ class Backend(BaseResponse):
         return self.world.clock
 
     def state(self, kind: type[State]) -> State:
-        """What this backend keeps, by account and region; ``kind`` is a class that takes no arguments."""
+        """Return this backend's state for the current account and region. ``kind`` is a class that takes no arguments."""
         return self.world.state(kind, self.current_account, self.region)

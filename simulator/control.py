@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a process of its own is told and asked over HTTP: /_simulator/... on the simulator's port, JSON in and out."""
+"""The HTTP control API of a simulator process: /_simulator/... on the simulator's port, with JSON requests and responses."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is answered otherwise than AWS's models have it, and no client minds. The only such list: everything else is a violation.
+"""Responses that deviate from AWS's models without harm to any client. This is the only such list: every other deviation is a violation.
 
 A test shows for each row that it is still needed.
 """

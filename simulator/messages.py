@@ -29,7 +29,7 @@ _RAW = ("string", "blob")  # payloads that are the body itself
 
 
 def parameters_of(route: Route, request: Request) -> tuple[dict[str, Any], list[Finding]]:
-    """Parameters by their names in the model, and what is wrong with them."""
+    """Return the parameters by their names in the model, and their violations."""
     assert route.operation is not None
     shape = route.operation.input_shape
     if shape is None:
@@ -46,7 +46,7 @@ def parameters_of(route: Route, request: Request) -> tuple[dict[str, Any], list[
         parsed = PROTOCOL_PARSERS[route.protocol](route.operation).parse(parts)
     except (RequestParserError, ValueError, TypeError, AttributeError, ElementTree.ParseError) as error:
         return {}, [("", f"can't be parsed ({type(error).__name__})")]
-    # What may stand in the address more than once is an empty list there if it does not.
+    # A repeatable query parameter that is absent is parsed as an empty list.
     parsed = {name: value for name, value in parsed.items() if value != [] or shape.members[name].serialization.get("location") != "querystring"}
     return parsed, list(_request_findings(route, request, shape, parsed))
 
@@ -69,7 +69,7 @@ def _request_findings(route: Route, request: Request, shape: StructureShape, par
 
 
 def _rest_json(body: bytes, shape: StructureShape, parsed: dict[str, Any], rules: Rules) -> Iterator[Finding]:
-    """What the body holds is looked at as it came: parsed, a string of digits would be a number."""
+    """Check the body as it was sent: the parser would turn a string of digits into a number."""
     outside, inside = _by_place(shape)
     yield from check({name: value for name, value in parsed.items() if name in outside and value is not None}, shape, replace(rules, only=outside))
     payload = shape.serialization.get("payload")
@@ -80,7 +80,7 @@ def _rest_json(body: bytes, shape: StructureShape, parsed: dict[str, Any], rules
 
 
 def _unknown_in_form(route: Route, request: Request, parsed: dict[str, Any]) -> Iterator[Finding]:
-    """Whatever is not there any more when what was understood is written down again."""
+    """Find unknown form fields: those that disappear when the parsed parameters are serialized again."""
     sent = {key for key in request.values if key not in _ENVELOPE and not key.lower().startswith("x-amz-")}
     again = create_serializer(route.protocol, include_validation=False).serialize_to_request(parsed, route.operation)["body"]
     empty = {key for key in sent if request.values[key] == ""}
@@ -113,7 +113,7 @@ def answer_of(route: Route, status: int, headers: Mapping[str, str], body: bytes
 
 
 def answer_findings(route: Route, status: int, headers: Mapping[str, str], body: bytes) -> tuple[str, list[Finding]]:
-    """The code of an error ("" if it is none), and what is wrong with the answer."""
+    """Return the error code ("" for a success) and the violations of the response."""
     assert route.operation is not None
     parts = {"status_code": status, "headers": HeadersDict(headers), "body": body, "context": {}}
     shape = route.operation.output_shape
@@ -200,7 +200,7 @@ def _json(body: bytes) -> Any:
 
 
 def _by_place(shape: StructureShape) -> tuple[frozenset[str], frozenset[str]]:
-    """Members that stand in the address, the headers or the status; and those that stand in the body."""
+    """Split the members into those in the URL, headers or status, and those in the body."""
     outside = frozenset(name for name, member in shape.members.items() if "location" in member.serialization)
     return outside, frozenset(shape.members) - outside
 

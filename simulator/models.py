@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""botocore's service models, in the classes that moto's routers and parsers want. What moto adds to the models is left out: AWS is what botocore says."""
+"""botocore's service models, in the classes that moto's routers and parsers need. moto's additions are left out: botocore is the reference for AWS."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _SIGNED: Mapping[str, tuple[str, ...]] = MappingProxyType(
 
 
 GLOBAL = "us-east-1"
-"""What is signed for services that have no regions; it is always there."""
+"""The signing region of global services. It always exists."""
 
 
 @cache
@@ -47,7 +47,7 @@ def router(service: str) -> ServiceOperationRouter:
 
 
 def services_signed_as(name: str) -> tuple[str, ...]:
-    """Those that a request signed for ``name`` may be meant for; none, if botocore knows no such service."""
+    """Return the services that a request signed for ``name`` may address; empty if botocore knows no such service."""
     return _SIGNED.get(name) or ((name,) if name in _available() else ())
 
 

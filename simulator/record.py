@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What AWS was asked, one line per call, with nothing in it that is secret."""
+"""The log of calls to AWS: a line per call, without secrets."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Calls that are made again with their token (ClientToken, ClientRequestToken, IdempotencyToken): they get the answer of the first time, and do nothing."""
+"""Replay the first response to a call that repeats its token (ClientToken, ClientRequestToken, IdempotencyToken), without running it again."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _Key = tuple[str, str, str, str, str]
 
 
 class Repeats:
-    """One simulated AWS's. The same token with other parameters is left to the backend."""
+    """The idempotency tokens of a simulated AWS. The backend handles a token that is reused with other parameters."""
 
     def __init__(self) -> None:
         self._known: dict[_Key, tuple[dict[str, Any], Answer]] = {}

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a request is: service, region, operation and caller; from its signature and botocore's models."""
+"""Identify a request's service, region, operation and caller from its signature and botocore's models."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _UNSIGNED = {"AssumeRoleWithWebIdentity": "sts", "AssumeRoleWithSAML": "sts"}
 
 @dataclass(frozen=True)
 class Route:
-    """``service`` and ``operation`` are empty if nobody can tell; ``protocol`` is that of the request, of those that the service has."""
+    """``service`` and ``operation`` are empty if unknown. ``protocol``: the one that the request uses, among those of the service."""
 
     service: str = ""
     region: str = ""
@@ -36,7 +36,7 @@ class Route:
 
 
 def route(request: Request) -> Route:
-    """Presigned requests are made to look like others, for who comes after us."""
+    """Identify the request. Presigned requests are rewritten to look like ordinary ones for later handlers."""
     signature = request.headers.get("Authorization", "")
     if not signature and "X-Amz-Credential" in request.args:
         signature = f"AWS4-HMAC-SHA256 Credential={request.args['X-Amz-Credential']}, SignedHeaders={request.args.get('X-Amz-SignedHeaders', '')}"

@@ -118,7 +118,7 @@ class Network(Backend, EC2Response):
                 self._arrive(self.ec2_backend.nat_gateways[name], state.doomed.get(name, ""))
 
     def _arrive(self, gateway: Any, failure: str) -> None:
-        """One that failed, and one that was deleted, have neither address nor network interface any more."""
+        """Complete the gateway's state change. A failed or deleted gateway loses its address and network interface."""
         if gateway.state == "pending" and not failure:
             gateway.state = "available"
             return

@@ -22,7 +22,7 @@ from simulator.corrections.rds_authorities import Authorities
 from simulator.corrections.rds_parameters import Parameters
 
 CREATING, LAG, MODIFYING, DELETING = (timedelta(seconds=seconds) for seconds in (420, 5, 120, 180))
-"""``LAG``: for how long an instance shows nothing of a change that was asked for."""
+"""``LAG``: the delay until an instance shows a requested change."""
 VERSIONS = {"15": "15.15", "16": "16.11", "17": "17.7", "18": "18.1"}
 # ModifyDBInstance: what waits for the window without ApplyImmediately, and the name of PendingModifiedValues where that is another.
 WAITS = {
@@ -42,7 +42,7 @@ WAITS = {
 
 @dataclass
 class Life:
-    """What goes on with an instance. ``begins``: when it can be seen; ``ends``: when it is done, and ``queue`` (of ModifyDBInstance) in effect."""
+    """An instance's current operation. It is visible from ``begins``; at ``ends`` it is done, and ``queue`` (from ModifyDBInstance) takes effect."""
 
     status: str
     ends: datetime
@@ -62,7 +62,7 @@ class Instances:
 
 
 class Instance(DBInstance):
-    """moto's, with what it lacks; ``place`` is None until there is an endpoint."""
+    """moto's instance, with the missing fields added. ``place`` is None until the instance has an endpoint."""
 
     place: tuple[str, int] | None
     pending_modified_values: dict[str, Any]
@@ -88,7 +88,7 @@ class Rds(Parameters, Authorities, RDSResponse):
     # -- time
 
     def _pass(self) -> None:
-        """Everything that is due by now happens."""
+        """Apply all changes that are due."""
         now = self.clock.now()
         for name, life in list(self.rds.lives.items()):
             instance = self.backend.databases[name]

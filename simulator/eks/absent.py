@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster can have and nobody makes here: Fargate profiles and capabilities. Whoever lists them is told that there is none."""
+"""Cluster resources that are never created here: Fargate profiles and capabilities. Their lists are always empty."""
 
 from __future__ import annotations
 

@@ -100,7 +100,7 @@ def has_nodes(cluster: Cluster) -> bool:
 
 
 def heal(cluster: Cluster) -> None:
-    """What only waited for nodes gets well when there are some, and ill when there are none left."""
+    """Update the health of add-ons that need nodes: they recover when nodes exist, and degrade when none are left."""
     for shown in cluster.addons.values():
         if shown["health"]["issues"] == [_NO_NODES.shown()] and has_nodes(cluster):
             shown |= {"status": "ACTIVE", "health": {"issues": []}}

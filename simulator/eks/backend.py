@@ -29,7 +29,7 @@ class Eks(Backend):
         name = self._get_action()
         if name not in OPERATIONS:
             raise NotImplementedError(f"The simulator's EKS has no {name}")
-        # What is not given is null in what moto has parsed.
+        # moto parses an omitted parameter as null.
         parameters = {member: value for member, value in self.params.items() if value is not None}
         try:
             return self._answer(200, perform(self.scene(), name, parameters))
@@ -50,12 +50,12 @@ class Eks(Backend):
 
 
 def state_of(world: World, account_id: str, region: str) -> EksState:
-    """For whoever plans faults, gives a cluster its endpoint or asks who may do what."""
+    """Return EKS's state, for callers that plan faults, set a cluster's endpoint or check permissions."""
     return world.state(EksState, account_id, region)
 
 
 def _time(value: object) -> float:
-    """As rest-json writes it: seconds since the epoch."""
+    """Convert a time to the format of rest-json: seconds since the epoch."""
     if isinstance(value, datetime):
         return value.timestamp()
     raise TypeError(f"EKS answers with no {type(value).__name__}")

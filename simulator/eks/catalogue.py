@@ -3,8 +3,8 @@
 """The add-ons that EKS offers here, with their versions, what they need and what can be configured.
 
 An excerpt in the shape of AWS's catalogue, dated 2026-11: names, namespaces, service accounts and managed policies are AWS's (user guide, "AWS add-ons"
-and "Community add-ons"); versions are plausible and ordered, so that there is always an older one to update from. What runs in a real cluster is asked
-of DescribeAddonVersions, never of this table.
+and "Community add-ons"); versions are plausible and ordered, so that there is always an older one to update from. Versions for a real cluster come
+from DescribeAddonVersions, never from this table.
 """
 
 from __future__ import annotations

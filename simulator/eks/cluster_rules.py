@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the configuration of a cluster must keep to, apart from its network; every refusal is worded as EKS words it where its words are known."""
+"""Validate a cluster's configuration, except its network. Errors use EKS's wording where it is known."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _ALL_OR_NONE = (
 
 
 def logging_of(enabled: set[str]) -> Json:
-    """The two lists that EKS shows: what is exported and what is not."""
+    """Return the two lists that EKS shows: exported log types, and the others."""
     on = [name for name in LOG_TYPES if name in enabled]
     off = [name for name in LOG_TYPES if name not in enabled]
     return {"clusterLogging": [{"types": types, "enabled": flag} for types, flag in ((on, True), (off, False)) if types]}
@@ -78,7 +78,7 @@ def compute(scene: Scene, asked: Json, on: bool, name: str) -> None:
 
 
 def auto_mode_by_api(on: bool, mode: str, name: str) -> None:
-    """The nodes of Auto Mode come in by an access entry."""
+    """Check the authentication mode: Auto Mode's nodes join through an access entry."""
     if on and mode not in WITH_API:
         raise invalid_parameter("When EKS Auto Mode is enabled, authenticationMode must be API or API_AND_CONFIG_MAP", clusterName=name)
 
@@ -94,7 +94,7 @@ def auto_mode_at_creation(scene: Scene, parameters: Json, mode: str) -> bool:
 
 
 def assumable(scene: Scene, role: str, service: str, name: str, **about: Any) -> None:
-    """A role of this account must be there and trust the service; roles of others can't be looked at."""
+    """Check that a role of this account exists and trusts the service. Roles of other accounts can't be checked."""
     if f"::{scene.account}:" not in role:
         return
     trusted = scene.neighbours.trusted_by(role)
@@ -126,7 +126,7 @@ def tags(asked: dict[str, str] | None, code: str = "InvalidParameterException", 
 
 
 def mode_after(cluster: Cluster, asked: str | None) -> str:
-    """One step forward at a time: CONFIG_MAP, API_AND_CONFIG_MAP, API."""
+    """Return the new authentication mode. It can only advance by a single step: CONFIG_MAP, API_AND_CONFIG_MAP, API."""
     steps = ["CONFIG_MAP", "API_AND_CONFIG_MAP", "API"]
     if asked is None or steps.index(asked) - steps.index(cluster.mode) != 1:
         raise invalid_parameter(f"Unsupported authentication mode update from {cluster.mode} to {asked}", clusterName=cluster.name)

@@ -15,7 +15,7 @@ from simulator.eks.state import Cluster, Json, Scene, new_id
 from simulator.eks.updates import running
 from simulator.eks.versions import offered
 
-# What is shown as it was asked for.
+# Members that responses repeat unchanged from the request.
 _ECHOED = ("storageConfig", "zonalShiftConfig", "remoteNetworkConfig", "kubeApiServerConfig", "kubeSchedulerConfig", "kubeControllerManagerConfig")
 
 

@@ -13,7 +13,7 @@ from simulator.eks.principals import Principal, of_iam, parse
 from simulator.eks.state import Cluster, Json, Scene, new_id
 
 _NODE_BY_SESSION, _NODE_BY_DNS = "system:node:{{SessionName}}", "system:node:{{EC2PrivateDNSName}}"
-# What an entry's type makes of it: its username and its groups.
+# The username and groups for each type of access entry.
 TYPES: dict[str, tuple[str, tuple[str, ...]]] = {
     "STANDARD": ("", ()),
     "EC2": (_NODE_BY_DNS, ("system:nodes",)),
@@ -28,7 +28,7 @@ _RESERVED = ("system:", "eks:", "aws:", "amazon:", "iam:")
 
 
 def with_api(scene: Scene, name: str) -> Cluster:
-    """The cluster, if its access entries count."""
+    """Return the cluster, if its authentication mode allows access entries."""
     cluster = scene.standing(name)
     if cluster.mode not in rules.WITH_API:
         message = "The cluster's authentication mode must be set to one of [API, API_AND_CONFIG_MAP] to perform this operation."

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What goes wrong on demand. Each is asked for before the call that it shall hit, and hits once, but for what is said to stay."""
+"""Faults to inject into EKS. Plan each before the call that it should hit. A fault hits once, unless its docstring says that it stays."""
 
 from __future__ import annotations
 
@@ -20,25 +20,25 @@ LATER = {
     "UpdateNodegroupConfig": ("update", ""),
     "UpdateNodegroupVersion": ("update", ""),
 }
-"""What takes its time, and can end badly after it was accepted: what ends so, and the parameter that names it."""
+"""Asynchronous operations that can fail after they were accepted: the kind of thing that fails, and the parameter that names it."""
 
 
 @dataclass(frozen=True)
 class Issue:
-    """``code``: one of the model's, of ClusterIssueCode, ErrorCode, AddonIssueCode or NodegroupIssueCode, as the thing has them."""
+    """``code``: a value of the model's ClusterIssueCode, ErrorCode, AddonIssueCode or NodegroupIssueCode, depending on the resource."""
 
     code: str
     message: str
     resource_ids: tuple[str, ...] = ()
 
     def shown(self) -> dict[str, object]:
-        """As a health issue shows it."""
+        """Return the issue in the format of a health issue."""
         return {"code": self.code, "message": self.message, "resourceIds": list(self.resource_ids)}
 
 
 @dataclass(frozen=True)
 class Finding:
-    """What an insight is told to find, instead of what the simulator finds itself."""
+    """An injected result of an insight, which replaces the simulator's own."""
 
     status: str
     reason: str
@@ -69,7 +69,7 @@ class Faults:
         self._planned["nodegroup", cluster, name] = Issue(code, message, resource_ids)
 
     def fail_next(self, operation: str, parameters: Mapping[str, Any], code: str, message: str) -> None:
-        """What this call is going to begin ends badly; an update does of whatever type it is."""
+        """Fail the asynchronous operation that this call will start. An update fails regardless of its type."""
         cluster = parameters.get("clusterName") or parameters["name"]
         kind, name = LATER[operation]
         self._planned[(kind, cluster) if kind == "cluster" else (kind, cluster, parameters.get(name, ""))] = Issue(code, message)
@@ -83,7 +83,7 @@ class Faults:
         self.findings[cluster, insight] = Finding(status, reason)
 
     def hold(self, cluster: str) -> None:
-        """What is begun on this cluster is not finished until ``release``: a cluster that an interrupted run left half-made."""
+        """Suspend operations on this cluster until ``release``, to simulate a cluster that an interrupted run left half-created."""
         self.held.add(cluster)
 
     def release(self, cluster: str, now: datetime) -> None:
@@ -94,5 +94,5 @@ class Faults:
             what(now)
 
     def hits(self, *what: str) -> Issue | None:
-        """The fault that is planned for this, once."""
+        """Return the fault that is planned for this operation, only once."""
         return self._planned.pop(what, None)

@@ -36,7 +36,7 @@ class Check:
 
 
 def refreshed(cluster: Cluster, when: datetime) -> None:
-    """Looks, at this time."""
+    """Refresh the insights as of ``when``."""
     target = following(cluster.version)
     checks = [_kubelets(cluster, target), _addons(cluster, target), _health(cluster), _deprecated(target)] if target in VERSIONS else []
     cluster.findings = (target, checks)
@@ -145,7 +145,7 @@ def describe_insight(scene: Scene, parameters: Json) -> Json:
 def start_insights_refresh(scene: Scene, parameters: Json) -> Json:
     cluster = scene.standing(parameters["clusterName"])
     begun = scene.now
-    # What was found last stays known while EKS looks again.
+    # The previous findings stay visible during the refresh.
     cluster.refreshes |= {"status": "IN_PROGRESS", "message": "Insights refresh is in progress", "startedAt": begun}
 
     def finish(when: datetime) -> None:

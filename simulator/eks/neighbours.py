@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What EKS asks of EC2, IAM and KMS in the same account."""
+"""EKS's lookups in EC2, IAM and KMS of the same account."""
 
 from __future__ import annotations
 

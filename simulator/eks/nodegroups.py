@@ -42,7 +42,7 @@ def update_config(asked: Json | None, before: Json, about: dict[str, str]) -> Js
 
 
 def _machines(parameters: Json, about: dict[str, str]) -> Json:
-    """What a launch template says instead of the node group when there is one."""
+    """Return the node group's machine settings. A launch template, if given, defines them instead."""
     template = parameters.get("launchTemplate")
     if not template:
         return {

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What EKS keeps of an account in a region. Resources are kept as the API shows them; times are datetimes until they are written."""
+"""EKS's state for an account and region. Resources are kept as the API shows them; times are datetimes until they are written."""
 
 from __future__ import annotations
 
@@ -112,7 +112,7 @@ class Cluster:
 
 
 class EksState:
-    """``control_plane`` says what the endpoint, the authority and the issuer of a new cluster are; whoever has a real cluster sets it."""
+    """``control_plane`` returns the endpoint, authority and issuer of a new cluster. Set it to attach a real cluster."""
 
     def __init__(self) -> None:
         self.clusters: dict[str, Cluster] = {}
@@ -125,7 +125,7 @@ class EksState:
 
 @dataclass(frozen=True)
 class Scene:
-    """One call: where it goes, who makes it, and when. ``caller`` is an IAM ARN, or the STS ARN of an assumed role."""
+    """The target, caller and time of a call. ``caller`` is an IAM ARN, or the STS ARN of an assumed role."""
 
     state: EksState
     neighbours: Neighbours
@@ -141,14 +141,14 @@ class Scene:
         return self.state.clusters[name]
 
     def standing(self, name: str, **about: Any) -> Cluster:
-        """A cluster that can be worked on: neither in the making, nor failed, nor on its way out."""
+        """Return a cluster that accepts changes: it is not being created, failed or being deleted."""
         cluster = self.cluster(name)
         if cluster.shown["status"] not in ("ACTIVE", "UPDATING"):
             raise invalid_request(f"Cluster '{name}' is not in ACTIVE status", clusterName=name, **about)
         return cluster
 
     def remember(self) -> None:
-        """Note changes of access, which count later."""
+        """Record changes of access, which take effect later."""
         for cluster in self.state.clusters.values():
             cluster.remember(self.now, self.state.timing.effect)
 

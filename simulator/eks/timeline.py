@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What happens later: things that are due at a time, in the order of their times."""
+"""Scheduled actions, run in the order of their due times."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from itertools import count
 
 
 class Timeline:
-    """Nothing runs by itself: ``reach(now)`` does what is due by then, and gives each its own time."""
+    """Nothing runs by itself: ``reach(now)`` runs the actions that are due, and passes each its due time."""
 
     def __init__(self) -> None:
         self._due: list[tuple[datetime, int, Callable[[datetime], None]]] = []

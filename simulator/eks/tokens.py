@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The bearer tokens of ``aws eks get-token``: a GetCallerIdentity call of STS that is signed and not sent, for one cluster.
 
-What is checked, and how long a token holds, is what aws-iam-authenticator's verifier has (pkg/token): the prefix, the length, the address, nothing in the
-query that does not belong there, the signed header x-k8s-aws-id, and 15 minutes from X-Amz-Date on; X-Amz-Expires, which clients set to 60, is looked at
-and counts for nothing. The verifier then sends the call and STS checks the signature; here the signature is computed again instead.
+The checks and the lifetime follow aws-iam-authenticator's verifier (pkg/token): the prefix, the length, the address, no unexpected query parameters,
+the signed header x-k8s-aws-id, and 15 minutes from X-Amz-Date. X-Amz-Expires, which clients set to 60, is checked but does not affect the lifetime.
+The verifier then sends the call, and STS checks the signature; the simulator recomputes the signature instead.
 """
 
 from __future__ import annotations
@@ -37,12 +37,12 @@ _KNOWN = {
 
 
 class BadToken(Exception):
-    """Why a token is not accepted; its text has nothing of the token but what is no secret."""
+    """The token is rejected. The message gives the reason, and no secret part of the token."""
 
 
 @dataclass(frozen=True)
 class Key:
-    """What STS knows of an access key: whose it is (the ARN that GetCallerIdentity tells), and what signs with it. ``session``: "" for a lasting one."""
+    """An access key as STS knows it: its owner (the ARN from GetCallerIdentity) and its signing secrets. ``session``: "" for a long-term key."""
 
     arn: str
     secret: str
@@ -50,7 +50,7 @@ class Key:
 
 
 def principal_of(token: str, cluster: str, now: datetime, keys: Callable[[str], Key | None], endpoints: Collection[str] = ()) -> str:
-    """The ARN of whoever made the token. ``keys`` finds an access key by its id; ``endpoints``: addresses of STS besides AWS's own, as ``http://host:port``.
+    """Return the ARN of the token's signer. ``keys`` finds an access key by its id; ``endpoints``: STS addresses besides AWS's, as ``http://host:port``.
 
     Raises BadToken.
     """

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What goes one way: UpdateClusterVersion, by one minor version and past what hinders it, and AssociateEncryptionConfig."""
+"""Irreversible changes: UpdateClusterVersion, by a single minor version and subject to its blockers, and AssociateEncryptionConfig."""
 
 from __future__ import annotations
 

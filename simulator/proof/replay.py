@@ -3,7 +3,7 @@
 """Ask the simulator what a run asked AWS, and tell where it answers differently.
 
 AWS and the simulator invent other ids and need other times, so those are not compared. Compared are errors, the members of an answer, values out of a list
-of the service's model, and yes or no. What AWS's own controllers create is not compared either: no recorded call creates it.
+of the service's model, and yes or no. Resources of AWS's own controllers are not compared either: no recorded call creates them.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an account has before anybody runs anything: the hosted zone, and the roles and users that people are. No playbook makes them."""
+"""Create the prerequisites of an account that no playbook creates: the hosted zone, and people's IAM roles and users."""
 
 from __future__ import annotations
 
@@ -15,21 +15,21 @@ from simulator.rehearsal.facts import Facts, RehearsalError
 
 
 def prepare(url: str, credentials: str, facts: Facts) -> list[str]:
-    """Makes what is missing, by the simulated API at ``url``; says of all of it what was assumed. Raises RehearsalError."""
+    """Create missing prerequisites through the simulated API at ``url``; return a description of each, new or not. Raises RehearsalError."""
     client = clients(url, credentials, facts.region)
     said = [_zone(client("route53"), facts.zone)] if facts.zone else []
     return said + [_principal(client("iam"), arn, facts.account) for arn in facts.people]
 
 
 def clients(url: str, credentials: str, region: str) -> Callable[[str], Any]:
-    """boto3's clients by service, straight to the simulated API. ``credentials``: the content of the file with the access key."""
+    """Return a factory of boto3 clients that call the simulated API directly. ``credentials``: the content of the credentials file."""
     session = boto3.session.Session(**_keys(credentials), region_name=region)
     config = Config(proxies={}, retries={"total_max_attempts": 1})
     return lambda service: session.client(service, endpoint_url=url, config=config)
 
 
 def with_profile(credentials: str, profile: str) -> str:
-    """The file with the access key, which is that of the profile that the inventory names, and of no other."""
+    """Return the credentials file with its access key under the inventory's profile only."""
     return credentials.replace("[default]", f"[{profile}]") if profile else credentials
 
 

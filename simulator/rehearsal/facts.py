@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a rehearsal has to know of an environment, as machine.yml wrote it down; and where everything of it lies."""
+"""The facts that machine.yml records about an environment, and the paths and ports of its rehearsal."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from pathlib import Path
 
 
 class RehearsalError(Exception):
-    """Why nothing can be rehearsed, and what to do."""
+    """The rehearsal cannot run. The message gives the reason and the remedy."""
 
 
 @dataclass(frozen=True)
 class Folders:
-    """``state``: the environment's own, as a run on AWS would have it; ``around``: what stands for AWS."""
+    """Paths of a rehearsal. ``state``: the environment's state folder, as in a run on AWS; ``around``: the folder of the stand-ins for AWS."""
 
     checkout: Path
     environment: str
@@ -64,13 +64,13 @@ class Folders:
 
     @property
     def name(self) -> str:
-        """Of the cluster, of the podman network, and before the names of all containers."""
+        """The name of the cluster and of the podman network, and the prefix of all container names."""
         return f"slipway-rehearsal-{self.environment}"
 
 
 @dataclass(frozen=True)
 class Facts:
-    """``zone``: the hosted zone by name, "" if none is wanted; ``people``: ARNs of who gets access to the cluster."""
+    """``zone``: the name of the hosted zone, or "" for none; ``people``: ARNs of the principals that get access to the cluster."""
 
     account: str
     region: str
@@ -86,21 +86,21 @@ def read(file: Path) -> Facts:
 
 @dataclass(frozen=True)
 class Ports:
-    """Of 127.0.0.1: the registry's two, and the API of the cluster."""
+    """Ports on 127.0.0.1: two for the registry, and one for the cluster's API."""
 
     registry: int
     pull: int
     api: int
 
 
-_FIRST = Ports(5201, 5202, 18443)  # beside those of the local environment and of the scenarios
+_FIRST = Ports(5201, 5202, 18443)  # clear of the ports of the local environment and the scenarios
 _STEP, _BLOCKS = 10, 20
 
 
 def ports(file: Path, environment: str, free: Callable[[int], bool]) -> Ports:
-    """Those of the last time, else a block of which all are free, which ``file`` then remembers: a cluster keeps its port. Raises RehearsalError.
+    """Return the ports saved in ``file``, or find a free block and save it there, because a cluster keeps its port. Raises RehearsalError.
 
-    Each environment begins elsewhere to look, so that two which begin at the same time don't both find the same ones free.
+    Each environment starts its search at another block, so that two simultaneous rehearsals don't choose the same ports.
     """
     if file.exists():
         return Ports(**json.loads(file.read_text()))

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A lock that ends with its process, however that ends."""
+"""A lock that is released when its process ends, for any reason."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from simulator.rehearsal.facts import RehearsalError
 
 
 def take(path: Path, what: str) -> None:
-    """Take the lock until this process ends; it may take it again. Raises RehearsalError, which names the process that has it."""
+    """Hold the lock until this process ends; taking it again is allowed. Raises RehearsalError, which names the process that holds it."""
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        handle = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)  # stays open: the lock is gone with it
+        handle = os.open(path, os.O_RDWR | os.O_CREAT, 0o600)  # stays open: closing it releases the lock
     except OSError as error:
         raise RehearsalError(f"this user cannot write the lock of {what}, {path} ({error.strerror}): run it as root (sudo -i)") from None
     try:

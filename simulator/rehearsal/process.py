@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The process that a simulated AWS is: started so that it outlives whoever started it, found again, and ended.
+"""Start, find and stop the process of a simulated AWS. The process outlives its parent.
 
-python -m simulator.rehearsal.process start <folder> <podman network> <account> <region>    settings.json, but for the address, on stdin
-python -m simulator.rehearsal.process stop <folder>                                         it is gone, and its folder too
+python -m simulator.rehearsal.process start <folder> <podman network> <account> <region>    reads settings.json, without the address, from stdin
+python -m simulator.rehearsal.process stop <folder>                                         stops the process and removes its folder
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ from typing import Any
 from simulator.world.postgres.server import kill_left
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-SPEED = 60  # as many minutes of AWS are one here
+SPEED = 60  # simulated minutes per real minute
 _PATIENCE = 120.0  # seconds
 _LOOK = 0.1
-_STARTED: list[subprocess.Popen[bytes]] = []  # nobody waits for them; they stay when this process ends
+_STARTED: list[subprocess.Popen[bytes]] = []  # never waited for; they outlive this process
 
 
 class ProcessError(Exception):
-    """Why there is no simulated AWS, and what it said."""
+    """The simulated AWS did not start or stop. After a failed start, the message has the end of its log."""
 
 
 def state(folder: Path) -> dict[str, Any]:
@@ -43,18 +43,18 @@ def state(folder: Path) -> dict[str, Any]:
 
 
 def running(folder: Path, proc: Path = Path("/proc")) -> list[int]:
-    """Process ids of simulators of this folder: one, or none; whether they are ready or not."""
+    """Return the process ids of this folder's simulators, ready or not. Normally there is at most one."""
     return sorted(pid for pid, words in _commands(proc) if "--world" in words and str(folder) in words)
 
 
 def ready(folder: Path) -> bool:
-    """Whether it answers: its state says so, and the process is the one of the state."""
+    """Return whether state.json says that the simulator is ready, and the process that it names is running."""
     found = state(folder)
     return bool(found.get("ready")) and found.get("pid") in running(folder)
 
 
 def start(folder: Path, settings: dict[str, Any], account: str, region: str) -> bool:
-    """Whether it was not there before. It is ready when this returns. Raises ProcessError."""
+    """Start the simulator and wait until it is ready. Return False if it was ready already. Raises ProcessError."""
     if ready(folder):
         return False
     stop(folder)
@@ -75,7 +75,7 @@ def start(folder: Path, settings: dict[str, Any], account: str, region: str) -> 
 
 
 def stop(folder: Path) -> None:
-    """Whatever of it runs, ends: it itself, and what it started if it could not see to that. Raises ProcessError."""
+    """Stop the simulator, and any load balancers and databases that it left running. Raises ProcessError."""
     for number in (signal.SIGTERM, signal.SIGKILL):
         left = running(folder)
         for pid in left:
@@ -107,7 +107,7 @@ def _balancers(folder: Path) -> list[int]:
 
 
 def _commands(proc: Path) -> Iterator[tuple[int, list[str]]]:
-    """Process ids, and the words with which they were started."""
+    """Yield the id and the command line of each process."""
     for each in proc.glob("[0-9]*"):
         with contextlib.suppress(OSError):
             yield int(each.name), (each / "cmdline").read_bytes().decode(errors="replace").split("\0")

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a rehearsal ends with: what was real, what AWS was asked, what was written, which tasks did not run."""
+"""The final report of a rehearsal: real and simulated parts, calls to AWS, written resources and skipped tasks."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from simulator.world.parts import Part, summary
 
 @dataclass(frozen=True)
 class Asked:
-    """Of a simulated AWS, since a moment. ``notes``: what its parts have to say."""
+    """The activity of the simulated AWS during a run. ``notes``: messages from its parts."""
 
     calls: Sequence[Call]
     violations: Sequence[str]
@@ -26,7 +26,7 @@ class Asked:
 
 
 def lines(ran: Ran, asked: Asked, addresses: Sequence[str]) -> list[str]:
-    """For a terminal. ``addresses``: commands that get an answer."""
+    """Format the report for a terminal. ``addresses``: commands that reach the environment."""
     found = [f"Rehearsed: {ran.playbook} in {ran.seconds:.0f} s, {_outcome(ran)}", "", *summary(asked.parts)]
     found += ["", *calls(asked.calls), "", *writes(asked.calls), "", *tasks(ran.tasks)]
     found += ["", "Notes:", *(f"  {each}" for each in asked.notes)] if asked.notes else []
@@ -40,7 +40,7 @@ def _outcome(ran: Ran) -> str:
 
 
 def calls(made: Iterable[Call]) -> list[str]:
-    """How often each service was asked."""
+    """Count the calls to each service."""
     everything = list(made)
     asked, written = Counter(each.service for each in everything), Counter(each.service for each in everything if each.write)
     width = max(map(len, asked), default=0)
@@ -49,7 +49,7 @@ def calls(made: Iterable[Call]) -> list[str]:
 
 
 def writes(made: Iterable[Call]) -> list[str]:
-    """By resource, what was done to it."""
+    """List the write operations on each resource."""
     found = record.writes(made)
     return ["Written:" if found else "Written: nothing", *(f"  {resource}: {_times(done)}" for resource, done in sorted(found.items()))]
 
@@ -59,7 +59,7 @@ def _times(done: Iterable[str]) -> str:
 
 
 def tasks(noted: Sequence[Mapping[str, Any]]) -> list[str]:
-    """How many were executed, and of the others why they were not."""
+    """Count the executed tasks, and list the skipped ones with their reasons."""
     skipped = [each for each in noted if each["status"] == "skipped"]
     rows = [f"  {each['name']}: {each['why'] or 'nothing to loop over'}" for each in skipped]
     return [f"Tasks: {len(noted) - len(skipped)} executed, {len(skipped)} skipped{':' if rows else ''}", *rows]

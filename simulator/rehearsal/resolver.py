@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pods ask the simulated AWS for names, as pods of EKS ask the resolver of their VPC."""
+"""Send the DNS queries of pods to the simulated AWS, as EKS sends them to the resolver of the VPC."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ _SECONDS, _LOOK = 120.0, 0.3
 
 
 def forwarded(corefile: str, resolver: str) -> str:
-    """The Corefile with everything that is not the cluster's own asked of ``resolver`` ("address:port"). Raises RehearsalError."""
+    """Return the Corefile, changed to forward all names outside the cluster to ``resolver`` ("address:port"). Raises RehearsalError."""
     if not _FORWARD.search(corefile):
         raise RehearsalError("the cluster's CoreDNS forwards no queries: its Corefile has no line that begins with: forward .")
     return _FORWARD.sub(rf"\g<1>{resolver}\g<3>", corefile)
 
 
 def ensure(kubeconfig: Path, resolver: str) -> bool:
-    """Whether it had to be changed; it is in effect when this returns. Raises RehearsalError and WorldError."""
+    """Point CoreDNS at ``resolver`` and wait for the rollout. Return whether anything changed. Raises RehearsalError and WorldError."""
     cluster, ends = Cluster(kubeconfig), time.monotonic() + _SECONDS
     cluster.limit(_SECONDS)
     found = _coredns(cluster, Kind("v1", "ConfigMap"))
@@ -32,7 +32,7 @@ def ensure(kubeconfig: Path, resolver: str) -> bool:
     if wanted == found["data"]["Corefile"]:
         return False
     cluster.merge(found, {"data": {"Corefile": wanted}})
-    # CoreDNS would find it by itself within a minute.
+    # Restart CoreDNS: it would take up to a minute to reload the file by itself.
     annotations = {"slipway.platform/resolver": resolver}
     cluster.merge(_coredns(cluster, DEPLOYMENT), {"spec": {"template": {"metadata": {"annotations": annotations}}}})
     while not _rolled_out(_coredns(cluster, DEPLOYMENT)):

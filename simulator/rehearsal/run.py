@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A rehearsal from its beginning to what is said of it, and its end."""
+"""Prepare a rehearsal, run its playbook, report the result and remove it."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from simulator.world.parts import Part
 
 HERE = Path(__file__).parent
 _SECONDS = 30.0
-# Whoever starts this may have a real AWS in their environment: nothing of it reaches the run.
+# The user may have variables for a real AWS account. Keep them out of the run.
 _USERS_OWN = ("AWS_", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "ALL_PROXY")
 
 
@@ -38,7 +38,7 @@ class Wanted:
 
 
 class Rehearsal:
-    """Of one environment. ``outside``: the address that this machine has for the cluster's API; without one it is in the VPC.
+    """The rehearsal of an environment. ``outside``: this machine's address as the cluster's API sees it; if empty, the machine is in the VPC.
 
     Raises RehearsalError, ProcessError and WorldError.
     """
@@ -50,7 +50,7 @@ class Rehearsal:
             raise RehearsalError(f"there is no environment {environment or '(none was named)'}; choose one of {', '.join(there)}: make rehearse ENV=prod")
 
     def run(self, wanted: Wanted) -> int:
-        """The status of the playbook; 1 if AWS was asked what its models don't know."""
+        """Rehearse and print the report. Return the playbook's status, or 1 if it succeeded but violated AWS's models."""
         ran, asked = self.rehearse(wanted)
         for line in report.lines(ran, asked, self._addresses(process.state(self.folders.world))):
             self.say(line)
@@ -67,18 +67,18 @@ class Rehearsal:
         return self.play(wanted)
 
     def play(self, wanted: Wanted) -> tuple[playbook.Ran, report.Asked]:
-        """Like ``rehearse``, in a rehearsal that has begun."""
+        """Like ``rehearse``, for a rehearsal that is prepared already."""
         state, environment = process.state(self.folders.world), self._environment()
         before = _get(state["url"], "calls"), _get(state["url"], "violations")
         faults = f"{state['url']}/_simulator/faults"
-        _exchange(urllib.request.Request(faults, method="DELETE"))  # those of an earlier run
+        _exchange(urllib.request.Request(faults, method="DELETE"))  # clear the faults of an earlier run
         if wanted.faults:
             _exchange(urllib.request.Request(faults, data=wanted.faults.read_bytes()))
         ran = self._play(wanted, environment)
         return ran, _asked(state["url"], len(before[0]), len(before[1]))
 
     def have(self) -> None:
-        """Everything that stands for AWS, and what an account has before anybody runs anything."""
+        """Start the stand-ins for AWS, and create the prerequisites of the account."""
         folders = self.folders
         if folders.world.exists() and not process.ready(folders.world) and process.state(folders.world):
             self.say(f"The simulated AWS of {folders.environment} has stopped and lost its resources. Starting with an empty account.")
@@ -94,13 +94,13 @@ class Rehearsal:
         self.say(f"Assumed to exist in account {known.account}: {'; '.join(assumed) or 'nothing'}.")
         keys = account.with_profile(Path(state["credentials_file"]).read_text(), known.profile)
         files.write(folders.credentials, keys)
-        region = {"AWS_REGION": known.region, "AWS_DEFAULT_REGION": known.region}  # boto3 reads the one, everything else the other
+        region = {"AWS_REGION": known.region, "AWS_DEFAULT_REGION": known.region}  # boto3 reads the second, other clients the first
         variables = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in {**self._environment(), **region}.items())
         whose = f"export AWS_PROFILE={shlex.quote(known.profile)}" if known.profile else "unset AWS_PROFILE"
         files.write(folders.variables, f"{whose}\n{variables}", 0o644)
 
     def _environment(self) -> dict[str, str]:
-        """Of a run that meets this AWS."""
+        """Return the environment variables that connect a run to this simulated AWS."""
         return {**process.state(self.folders.world)["environment"], "AWS_SHARED_CREDENTIALS_FILE": str(self.folders.credentials)}
 
     def down(self) -> None:
@@ -108,7 +108,7 @@ class Rehearsal:
         self.remove()
 
     def remove(self) -> None:
-        """Everything: processes, containers, networks, folders."""
+        """Remove all processes, containers, networks and folders of the rehearsal."""
         process.stop(self.folders.world)
         self._machine("machine_absent.yml", Path("localhost,"))
         for folder in (self.folders.around, self.folders.state):
@@ -125,13 +125,13 @@ class Rehearsal:
             status = playbook.ansible(self.folders.checkout, argv, environment, stdin=subprocess.DEVNULL, stdout=told, stderr=told)
         if status:
             why = _last(log.read_text(errors="replace"))
-            if not self.folders.facts.exists() and not self.folders.world.exists():  # it was refused before anything was made
+            if not self.folders.facts.exists() and not self.folders.world.exists():  # it failed before anything was created
                 shutil.rmtree(self.folders.around)
                 raise RehearsalError(why)
             raise RehearsalError(f"{why}\ncreating or removing the simulated AWS failed; the full log is in {log}")
 
     def _play(self, wanted: Wanted, environment: Mapping[str, str]) -> playbook.Ran:
-        """The playbook as a person types it, but for the folder of its state: that of the environment itself is not touched."""
+        """Run the playbook as a user would, but with a separate state folder, so that the real environment's folder stays untouched."""
         ours = {"slipway_state_dir": str(self.folders.state), "eks_api_reachable": not self.outside}
         argv = [f"--inventory={self.folders.inventory}", "--extra-vars", json.dumps(ours)]
         own = {name: value for name, value in os.environ.items() if not name.upper().startswith(_USERS_OWN)}

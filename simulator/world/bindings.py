@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What access entries mean in Kubernetes' own words: groups for who comes in, and the bindings that give these groups their rights.
+"""Translate access entries to Kubernetes: groups for the principals, and bindings that give these groups their permissions.
 
-An access policy is a group of its own, for each scope, so that the webhook alone decides who has it; the bindings only say what it may do.
+Each access policy is a separate group per scope. The webhook alone thus decides who has a policy; the bindings only define its permissions.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ _OWN_ROLES: dict[str, list[Object]] = {
 
 
 def groups_of(access: Access) -> list[str]:
-    """Those of the entry, and one for each access policy in each of its scopes; a policy that EKS has for its own parts grants nothing here."""
+    """Return the entry's groups, and a group per access policy and scope. Policies for EKS's own components grant nothing here."""
     found = list(access.groups)
     for grant in access.grants:
         if _role(grant.policy):
@@ -36,7 +36,7 @@ def groups_of(access: Access) -> list[str]:
 
 
 def not_enforced(cluster: Cluster) -> list[str]:
-    """Policies of entries that mean nothing in the real cluster."""
+    """Return the entries' policies that have no effect in the real cluster."""
     return sorted({name for name, _ in _scopes(cluster) if not _role(name)})
 
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the world is told and asked over HTTP, at /_simulator/world on the simulator's own port; and what RDS publishes for whoever checks its certificates."""
+"""The world's HTTP control API, at /_simulator/world on the simulator's port; and the files that RDS publishes for verifying its certificates."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ Application = Callable[[dict[str, Any], Any], Iterable[bytes]]
 
 
 class Reports:
-    """What whoever starts a run should hear, each once."""
+    """Messages for the user of a run, without duplicates."""
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
@@ -40,7 +40,7 @@ class Reports:
 
 
 class Control:
-    """GET tells the parts, the places, what was passed on to the real network, and reports; POST /places adds places, DELETE /places/<name> takes one away."""
+    """GET lists the parts, places, traffic to the real network and reports. POST /places adds places; DELETE /places/<name> removes one."""
 
     def __init__(self, simulator: Application, known: Places, traffic: Traffic, reports: Reports, parts: Parts, ca_file: Path) -> None:
         self._simulator, self._places, self._traffic, self._reports, self._parts = simulator, known, traffic, reports, parts
@@ -54,7 +54,7 @@ class Control:
         return self._simulator(environ, start_response)
 
     def behind_tls(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
-        """The application for who asked for a name of AWS: it is as if TLS had ended here."""
+        """Serve clients that asked for a host name of AWS, as if TLS had ended here."""
         environ["wsgi.url_scheme"] = "https"
         request = Request(environ)
         if request.host == TRUSTSTORE:

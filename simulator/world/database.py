@@ -127,7 +127,7 @@ class RealRds(Rds):
         return {name: str(each["ParameterValue"]) for name, each in group.parameters.items() if each.get("ParameterValue")} if group else {}
 
     def _reload(self, group: Any) -> None:
-        """What is dynamic and immediate is in effect at once, what was asked for a reboot waits for one."""
+        """Apply dynamic parameters with the method immediate now. Those with pending-reboot wait for a reboot."""
         at_once = {name for name, each in group.parameters.items() if KNOWN[name][0] == "dynamic" and each.get("ApplyMethod") == "immediate"}
         for identifier, instance in self.backend.databases.items():
             name = self._name(identifier)
@@ -146,7 +146,7 @@ def backend(databases: Databases) -> type[Backend]:
 
 
 def _new_secret(instance: Any) -> str:
-    """A password, put into the current version of the secret that moto has made for the instance: moto's own is always the same, or none."""
+    """Generate a password and store it in the current version of the instance's secret. moto's own password is constant or missing."""
     password = "".join(secrets.choice(_ALPHABET) for _ in range(_LENGTH))
     secret = instance.master_user_secret.secret
     current = next(version for version in secret.versions.values() if "AWSCURRENT" in version["version_stages"])

@@ -45,7 +45,7 @@ class Server:
     seconds: float = 5.0  # that each resolver has
 
     async def answered(self, wire: bytes, udp: bool) -> bytes | None:
-        """The answer to a message; None to what is no message."""
+        """Return the response to a DNS message, or None if the input is not a message."""
         try:
             query = dns.message.from_wire(wire)
             if query.flags & dns.flags.QR:
@@ -84,7 +84,7 @@ class Server:
         return None
 
     async def tcp(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """One connection; as many messages as come."""
+        """Answer all messages of a TCP connection."""
         try:
             while True:
                 size = int.from_bytes(await asyncio.wait_for(reader.readexactly(2), _IDLE_SECONDS))
@@ -136,7 +136,7 @@ def _fill(response: dns.message.Message, found: Answer) -> None:
 
 
 def _set(records: list[Record]) -> dns.rrset.RRset:
-    """Names in Route 53 are whole, with a dot at their end or without."""
+    """Build a record set. Names in Route 53 are fully qualified, with or without a final dot."""
     first = records[0]
     return dns.rrset.from_text_list(f"{first.name}.", first.ttl, "IN", first.type, [record.value for record in records], origin=dns.name.root, relativize=False)
 

@@ -22,7 +22,7 @@ from simulator.eks.state import Cluster, EksState, Timing
 
 @dataclass(frozen=True)
 class Held:
-    """Which cluster of which account and region the real one is."""
+    """The account, region and name of the EKS cluster that the real cluster represents."""
 
     account: str
     region: str
@@ -30,7 +30,7 @@ class Held:
 
 
 class Adopted:
-    """``kubeconfig``: of an administrator; it may come to be later than this, but before a cluster is created. ``door``: EKS's endpoint instead of its own."""
+    """``kubeconfig``: an administrator's; the file may appear later, but before a cluster is created. ``door``: replaces the real cluster's endpoint."""
 
     def __init__(self, simulator: Simulator, kubeconfig: Path, door: str = "") -> None:
         self._simulator, self.kubeconfig, self.door = simulator, kubeconfig, door
@@ -39,7 +39,7 @@ class Adopted:
 
     @property
     def held(self) -> tuple[Held, Cluster] | None:
-        """None while EKS has no cluster that the real one stands for. Whoever looks into it holds the simulator's lock."""
+        """Return the EKS cluster that the real one represents, or None. Hold the simulator's lock while reading it."""
         if self._held is None:
             return None
         state = state_of(self._simulator.world, self._held.account, self._held.region)
@@ -47,12 +47,12 @@ class Adopted:
         return (self._held, cluster) if cluster and cluster.shown.get("endpoint") == self._endpoint else None
 
     def attach(self, state: EksState, account: str, region: str) -> None:
-        """Let ``state`` take the real cluster over. Clients of that live in real time, so access counts late by it, whatever the speed of the simulator."""
+        """Let ``state`` take over the real cluster. Its clients run in real time, so access delays do too, whatever the simulator's speed."""
         state.timing = replace(state.timing, effect=Timing.effect * self._simulator.world.clock.factor)
         state.control_plane = lambda name, _region, now: self._plane(Held(account, region, name), now)
 
     def problem(self) -> str:
-        """Why no cluster can be created now; "" if one can."""
+        """Return the reason why no cluster can be created now, or ""."""
         try:
             cluster_of(self.kubeconfig)
         except (OSError, ValueError, KeyError, TypeError, StopIteration, yaml.YAMLError) as error:
@@ -60,7 +60,7 @@ class Adopted:
         return ""
 
     def _plane(self, held: Held, now: datetime) -> ControlPlane:
-        """Of the first cluster; others are made up, as there is one real cluster only."""
+        """Return the real control plane for the first cluster. Others get a fake one, because there is only one real cluster."""
         made_up = generated(held.name, held.region, now)
         if self.held and self._held != held:
             return made_up
@@ -70,7 +70,7 @@ class Adopted:
 
 
 class RealEks(Eks):
-    """EKS whose cluster is real, as far as there is one."""
+    """EKS, backed by the real cluster if there is one."""
 
     adopted: Adopted
 

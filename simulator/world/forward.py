@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One request passed on to the registry behind, and its answer passed back, neither of them held in memory."""
+"""Forward a request to the backing registry and return its response, streaming both."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _OWN = {"host", "authorization", "connection", "keep-alive", "proxy-connection",
 
 
 def forwarded(handler: BaseHTTPRequestHandler, upstream: Upstream, target: str, keep: bytes | None = None, more: Mapping[str, str] | None = None) -> int:
-    """The status that went back. ``keep``: the body of the request, if it was read already; ``more``: headers of a success."""
+    """Forward the request and return the response's status. ``keep``: the request's body, if already read; ``more``: headers to add on success."""
     # Accept may come in several lines, which are one list (RFC 9110 §5.3).
     headers = {name: ", ".join(handler.headers.get_all(name, ())) for name in handler.headers if name.lower() not in _OWN}
     chunked = "chunked" in handler.headers.get("Transfer-Encoding", "").lower()
@@ -36,7 +36,7 @@ def forwarded(handler: BaseHTTPRequestHandler, upstream: Upstream, target: str, 
 
 
 def body_of(handler: BaseHTTPRequestHandler) -> Iterator[bytes] | None:
-    """What the request holds, piece by piece; None if it holds nothing."""
+    """Return the request's body in pieces, or None if it has no body."""
     if "chunked" in handler.headers.get("Transfer-Encoding", "").lower():
         return _chunks(handler.rfile)
     size = int(handler.headers.get("Content-Length") or 0)

@@ -27,7 +27,7 @@ class Gate:
     _asked: WeakKeyDictionary[object, str] = field(default_factory=WeakKeyDictionary)
 
     def context(self) -> ssl.SSLContext:
-        """What the listener is given."""
+        """Return the listener's TLS context."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(*self.authority.files(self.address))
         context.sni_callback = self._chosen

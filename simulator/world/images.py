@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The images of the real registry, as ECR sees them.
 
-Manifests and tags are the registry's own. What it can't tell lies in a file beside: when something was pushed, what has no tag (any more), and what was
-deleted: a registry can't take away a tag alone, and may be one where nobody deletes.
+The registry stores manifests and tags. A separate file records the rest: push times, untagged images and deletions. Deletions are recorded because
+a registry can't remove only a tag, and may not allow deletion at all.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class Image:
 
 @dataclass
 class _Kept:
-    """Of one repository: times by digest, and tags and digests that are gone whatever the registry says."""
+    """A repository's push times by digest, and the tags and digests that count as deleted even if the registry has them."""
 
     pushed: dict[str, str] = field(default_factory=dict)
     gone: list[str] = field(default_factory=list)
@@ -79,7 +79,7 @@ class Images:
             self._write()
 
     def deleted(self, repository: str, target: str) -> bool:
-        """Whether a tag or a digest was deleted here; of one that was not, the registry knows whether it is there."""
+        """Return whether a tag or digest was deleted here. If not, only the registry knows whether it exists."""
         with self._lock:
             return target in self._kept.get(repository, _Kept()).gone
 
@@ -113,7 +113,7 @@ class Images:
             self._write()
 
     def remove(self, repository: str, image: Image) -> None:
-        """With its tags."""
+        """Remove the image and its tags."""
         with self._lock:
             kept = self._kept.setdefault(repository, _Kept())
             kept.pushed.pop(image.digest, None)

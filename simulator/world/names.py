@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What names mean in a simulated AWS: the records of Route 53, and the places of databases and load balancers."""
+"""Resolve names in a simulated AWS: Route 53 records, and the places of databases and load balancers."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Record:
 
 @dataclass(frozen=True)
 class Answer:
-    """``zone``: the hosted zone that knows; "" if nobody does, and then somebody else is to be asked. ``exists``: whether the name does."""
+    """``zone``: the authoritative hosted zone, or "" if another resolver must be asked. ``exists``: whether the name exists."""
 
     records: tuple[Record, ...] = ()
     zone: str = ""
@@ -38,13 +38,13 @@ class Answer:
 
 
 class Names:
-    """``service``: the IPv4 address at which services of AWS are reached by who has no proxy; "" if nobody shall."""
+    """``service``: the IPv4 address of AWS's services for clients without a proxy; "" gives them no access."""
 
     def __init__(self, simulator: Simulator, places: Places, service: str = "") -> None:
         self._simulator, self._places, self._service = simulator, places, service
 
     def place(self, name: str) -> Place | None:
-        """Where something real stands behind a name: after all records that lead there."""
+        """Follow the name's records, and return the place of the real service behind it."""
         for _ in range(_CHAIN):
             name = name.lower().rstrip(".")
             direct = self._direct(name)
@@ -60,12 +60,12 @@ class Names:
         return None
 
     def known(self, name: str) -> bool:
-        """Whether the name is in a hosted zone or has a place: nobody else is to be asked for it."""
+        """Return whether the name is in a hosted zone or has a place. No other resolver may be asked for such a name."""
         name = name.lower().rstrip(".")
         return self._direct(name) is not None or bool(self._in_zones(name, "A").zone)
 
     def answer(self, name: str, kind: str) -> Answer:
-        """As a name server answers: chains of CNAMEs are followed as far as they are known here, an alias is what it leads to."""
+        """Answer as a name server does: follow CNAME chains as far as they are known here, and replace an alias with its target."""
         name, zone, found = name.lower().rstrip("."), "", list[Record]()
         for _ in range(_CHAIN):
             answer = self._one(name, kind)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What of a rehearsal is real, what stands for something else, and what was accepted only: said by the parts themselves, gathered here."""
+"""Collect each part's own status in a rehearsal: real, a stand-in, or accepted but not run."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _ORDER = (REAL, STAND_IN, NOT_RUN)
 
 @dataclass(frozen=True)
 class Part:
-    """``name``: as AWS calls it. ``state``: REAL, STAND_IN or NOT_RUN. ``reason``: what it is here, or why it is not."""
+    """``name``: AWS's name for it. ``state``: REAL, STAND_IN or NOT_RUN. ``reason``: how it is implemented here, or why it does not run."""
 
     name: str
     state: str
@@ -26,7 +26,7 @@ class Part:
 
 
 class Parts:
-    """Each source is asked anew every time: what is there changes while a run goes on."""
+    """The sources of parts. Each is queried every time, because parts change during a run."""
 
     def __init__(self) -> None:
         self._sources: list[Callable[[], Iterable[Part]]] = []
@@ -37,7 +37,7 @@ class Parts:
             self._sources.append(source)
 
     def all(self) -> list[Part]:
-        """Real ones first, each state by name."""
+        """Return the parts sorted by state, real ones first, and then by name."""
         with self._lock:
             sources = list(self._sources)
         return sorted({part for source in sources for part in source()}, key=lambda part: (_ORDER.index(part.state), part.name))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An HTTP proxy: CONNECT (RFC 9110 §9.3.6), and requests in absolute form for plain HTTP.
 
-What is AWS's is answered here, TLS and all; everything else goes on unread, through the proxy that this process itself was given, if any.
+The proxy answers requests for AWS itself, including TLS. It forwards all other traffic unread, through this process's own proxy, if any.
 """
 
 from __future__ import annotations
@@ -101,7 +101,7 @@ class Proxy:
         await pump(client, server, self.traffic.passed[str(parts.hostname)] if destination.real else None)
 
     async def _reached(self, destination: Destination, scheme: str) -> Stream:
-        """A connection to it; on the real network's, through the proxy that is for it. Raises NowhereError."""
+        """Connect to the destination; on the real network, use the proxy that applies to it. Raises NowhereError."""
         netloc = "{}:{}".format(*destination.address)
         proxy = self._next(scheme, destination)
         try:

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """ECR's registry: the API of OCI registries in front of a real one, with ECR's rules and ECR's refusals.
 
-What it says, as users quote it: "no basic auth credentials" is 401 with a challenge, an expired token is 403 DENIED, an unknown repository NAME_UNKNOWN,
-a tag that can't be overwritten TAG_INVALID. Repositories are never made by a push.
+The errors follow users' quotes of ECR: "no basic auth credentials" is 401 with a challenge, an expired token is 403 DENIED, an unknown repository is
+NAME_UNKNOWN, and a tag that can't be overwritten is TAG_INVALID. A push never creates a repository.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Front:
 
 @contextmanager
 def serving(front: Front, address: str = "127.0.0.1", port: int = 0, context: ssl.SSLContext | None = None) -> Iterator[int]:
-    """Gives the port. ``context``: TLS; without it, somebody before it has ended that."""
+    """Serve and yield the port. ``context``: for TLS; omit it if a proxy in front ends TLS."""
     with Server.running((address, port), type("Handler", (_Handler,), {"front": front}), context) as number:
         yield number
 
@@ -84,7 +84,7 @@ class _Handler(BaseHTTPRequestHandler):
     do_GET = do_HEAD = do_POST = do_PUT = do_PATCH = do_DELETE = _serve  # noqa: N815  names of the standard library
 
     def _registry(self) -> Registry | None:
-        """The one that was asked for; containerd says it in the query when it asks a mirror."""
+        """Return the requested registry. containerd names it in the query when it calls a mirror."""
         named = self._mirrored() if self.front.anonymous else self.headers.get("Host", "")
         return registry_of(named.partition(":")[0])
 
@@ -170,7 +170,7 @@ class _Handler(BaseHTTPRequestHandler):
         self._answer(200, body, {"Content-Type": INDEX, **filtered})
 
     def _blob_target(self) -> str:
-        """A blob is not taken over from another repository: an upload begins instead (blob mounting is an option of a registry that nobody set)."""
+        """Start an upload instead of mounting a blob from another repository: blob mounting is a registry option, and it is not enabled."""
         path, _, query = self.path.partition("?")
         return path if self.command == "POST" and "mount=" in query else self.path
 

@@ -19,7 +19,7 @@ Stream = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 @dataclass
 class Passed:
-    """What went to a host of the real network and came back; of its content nothing is known."""
+    """Counters of the traffic to and from a host of the real network. The content is not read."""
 
     connections: int = 0
     sent: int = 0
@@ -28,7 +28,7 @@ class Passed:
 
 @dataclass
 class Traffic:
-    """By host; and what went wrong, in words."""
+    """Traffic by host, and error messages."""
 
     passed: dict[str, Passed] = field(default_factory=lambda: defaultdict(Passed))
     problems: list[str] = field(default_factory=list)
@@ -44,7 +44,7 @@ async def connect(address: tuple[str, int]) -> Stream:
 
 
 async def pump(client: Stream, server: Stream, passed: Passed | None = None) -> None:
-    """Both ways until both ends have said all; an end that breaks ends both."""
+    """Copy both ways until both sides finish. If either side breaks, close both."""
     passed = passed or Passed()
     passed.connections += 1
 
@@ -86,7 +86,7 @@ class Loop:
         self._loop.close()
 
     def call(self, work: Any) -> Any:
-        """What a coroutine returns, waited for from another thread."""
+        """Run a coroutine from another thread, and return its result."""
         return asyncio.run_coroutine_threadsafe(work, self._loop).result(30)
 
     @contextlib.contextmanager

@@ -19,7 +19,7 @@ from simulator.world.hosts import Registry
 
 
 class Entry(Enum):
-    """What a credential is worth."""
+    """The result of checking a credential."""
 
     GOOD = "good"
     EXPIRED = "expired"
@@ -48,7 +48,7 @@ class Repositories:
         self._simulator = simulator
 
     def find(self, registry: Registry | None, name: str) -> Repository | None:
-        """``registry``: None for whichever has it."""
+        """Find a repository. With ``registry`` None, search all registries."""
         with self._simulator.lock:
             backends = [backend for account in ecr_backends.values() for backend in account.values()]
             for backend in backends:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a world is made of, as settings.json in its folder says; without that file there is nothing real but names and certificates."""
+"""Read a world's settings from settings.json in its folder. Without that file, only names and certificates are real."""
 
 from __future__ import annotations
 
@@ -20,23 +20,23 @@ PORTS = ("simulator", "proxy", "gate", "dns", "pull", "webhook", "door")
 
 
 class SettingsError(Exception):
-    """What is wrong in settings.json, and how it is right."""
+    """settings.json is invalid. The message says how to correct it."""
 
 
 @dataclass(frozen=True)
 class Settings:
-    """``address``: of this machine where pods and nodes are; everything but the simulator and the proxy listens there.
+    """``address``: this machine's address in the network of pods and nodes; everything but the simulator and the proxy listens there.
 
-    ``ports``: by name (PORTS); 0, or nothing, is the one of the last time if it is free, else any. ``registry``: the URL of an OCI registry;
-    ``registry_auth_file``: in the format of Docker's config.json. ``kubeconfig``: of an administrator of the real cluster. ``places``: by name or pattern.
-    ``certificates``: by file name, the host names that somebody else serves, who gets the files. ``traefik``: the program that load balancers are, or
-    the one beside the interpreter; ``gateway_api`` and ``snapshots``: folders with the CustomResourceDefinitions of the Gateway API, which EKS Auto Mode
-    brings, and of snapshots, which an add-on brings.
-    ``volumes``: the folder of this machine that the real cluster's nodes have for volumes; without one, volumes of EBS and EFS stay pending.
-    ``databases``: RDS's instances are PostgreSQL servers of this machine. ``images``: what of the registry stands for an image of another registry,
-    {"ghcr.io/team/tool": "tool@sha256:..."}, whatever its tag; nodes get it. ``outside``: the address that this machine has for the API of EKS's cluster;
-    without one it is in the VPC. ``growing``: a cluster of Auto Mode begins with one node, and gets others when pods wait. When it is deleted, its nodes stay
-    as they are, so nobody else may use them.
+    ``ports``: by name (PORTS); 0 or no entry means the previous port if it is free, else any. ``registry``: the URL of an OCI registry;
+    ``registry_auth_file``: in the format of Docker's config.json. ``kubeconfig``: an administrator's, for the real cluster. ``places``: by name or pattern.
+    ``certificates``: by file name, the host names that another server serves with these files. ``traefik``: the program for load balancers, by default
+    the one beside the interpreter. ``gateway_api`` and ``snapshots``: folders with the CustomResourceDefinitions of the Gateway API, which EKS Auto Mode
+    installs, and of snapshots, which an add-on installs.
+    ``volumes``: the local folder that the real cluster's nodes use for volumes; without one, volumes of EBS and EFS stay pending.
+    ``databases``: run RDS instances as local PostgreSQL servers. ``images``: images in the registry that nodes get in place of another registry's image,
+    whatever its tag: {"ghcr.io/team/tool": "tool@sha256:..."}. ``outside``: this machine's address as the API of the EKS cluster sees it;
+    without one, the machine is in the VPC. ``growing``: an Auto Mode cluster starts with one node, and gets more when pods wait. Deleting the cluster
+    does not reset its nodes, so nothing else may use them.
     """
 
     address: str = "127.0.0.1"

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a world as a whole is made of, for the registry of parts; what instances, add-ons and operators are, they say themselves."""
+"""List the world's general parts for the registry of parts. Instances, add-ons and operators report their own."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ _LOOK_SECONDS = 1.0
 
 @contextmanager
 def looking(look: Callable[[], object], name: str, trouble: Callable[[str], None]) -> Iterator[None]:
-    """``look`` in a thread, about once a second; ``trouble`` is told why one did not succeed, and the next tries again. What should not happen ends it."""
+    """Call ``look`` in a thread about once a second. Report each failure to ``trouble``; retry after a WorldError, and stop after any other error."""
     ended = threading.Event()
 
     def work() -> None:
@@ -49,7 +49,7 @@ class Server(ThreadingHTTPServer):
     @classmethod
     @contextmanager
     def running(cls, address: tuple[str, int], handler: type[BaseHTTPRequestHandler], context: ssl.SSLContext | None = None) -> Iterator[int]:
-        """Gives the port. ``context``: TLS."""
+        """Serve and yield the port. ``context``: for TLS."""
         server = cls(address, handler)
         server.context = context
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True)
@@ -62,13 +62,13 @@ class Server(ThreadingHTTPServer):
             thread.join()
 
     def finish_request(self, request: Any, client_address: Any) -> None:
-        """The handshake is made in the connection's own thread: who never ends it holds nobody else up."""
+        """Do the handshake in the connection's own thread, so that a stalled client blocks no others."""
         try:
             if self.context is not None:
                 request.settimeout(_HANDSHAKE_SECONDS)
                 request = self.context.wrap_socket(request, server_side=True)
             super().finish_request(request, client_address)
         except OSError:
-            pass  # whoever asked is gone
+            pass  # the client disconnected
         finally:
             request.close()

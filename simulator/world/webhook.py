@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The token webhook of the real cluster's API server: TokenReview of authentication.k8s.io/v1 over HTTPS.
 
-Kubernetes documentation, "Webhook Token Authentication". What EKS's authenticator tells besides name and groups is told too (aws-iam-authenticator, pkg/token).
+Kubernetes documentation, "Webhook Token Authentication". Responses also have the extra fields of EKS's authenticator (aws-iam-authenticator, pkg/token).
 """
 
 from __future__ import annotations

@@ -33,7 +33,7 @@ SECRET = {"slipway_secrets": [{"name": "api-key", "deliver": {"service": "hello"
 OUTSIDE = "203.0.113.7"  # of this machine, which is not in the VPC
 BESIDE = ("--extra-vars", json.dumps({**SECRET, "eks_endpoint_public_cidrs": [f"{OUTSIDE}/32"]}))
 
-# What prod does not want. Everything else of its playbook is executed.
+# Tasks that prod skips. All other tasks of its playbook run.
 NOT_WANTED = {
     "Start building the node image in the background": "cluster_provider is eks",
     "Ensure the kind cluster": "cluster_provider is eks",

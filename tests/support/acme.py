@@ -42,11 +42,11 @@ class Pebble:
     _management: str
 
     def root(self) -> bytes:
-        """What clients of its certificates trust, PEM."""
+        """Return the root that clients of its certificates trust, as PEM."""
         return self._ask(f"{self._management}/roots/0")
 
     def renewal(self, certificate: str, start: str, end: str) -> None:
-        """What its renewal information says of a certificate (PEM) from now on."""
+        """Set the renewal window that the server suggests for a certificate (PEM)."""
         told = json.dumps({"suggestedWindow": {"start": start, "end": end}})
         self._ask(f"{self._management}/set-renewal-info/", {"certificate": certificate, "ariResponse": told})
 

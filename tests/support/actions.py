@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils._action import Co
 
 
 def run(name: str, /, check_mode: bool = False, **args: Any) -> dict[str, Any]:
-    """What the task ``slipway.platform.<name>`` with these arguments returns."""
+    """Run the task ``slipway.platform.<name>`` with these arguments, and return its result."""
     plugin = importlib.import_module(f"ansible_collections.slipway.platform.plugins.action.{name}")
     return run_action(plugin.ActionModule, check_mode, **args)
 

@@ -58,7 +58,7 @@ class Scene:
         aws.log.clear()
 
     def _cluster(self) -> None:
-        """What every cluster has, a node that is this machine, and the definitions that Auto Mode brings."""
+        """Create the standard objects of a cluster, a node for this machine, and the definitions that Auto Mode installs."""
         define(self.kube)
         status = {"conditions": [{"type": "Ready", "status": "True"}], "addresses": [{"type": "InternalIP", "address": "127.0.0.1"}]}
         self.kube.put("/api/v1/nodes/one", {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "one"}, "status": status})
@@ -107,7 +107,7 @@ class Scene:
         return found
 
     def certificate(self, *names: str) -> str:
-        """One that ACM has issued."""
+        """Have ACM issue a certificate."""
         acm, dns = self.aws.client("acm"), self.aws.client("route53")
         more = {"SubjectAlternativeNames": list(names[1:])} if names[1:] else {}
         arn = acm.request_certificate(DomainName=names[0], ValidationMethod="DNS", **more)["CertificateArn"]

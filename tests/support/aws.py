@@ -39,7 +39,7 @@ botocore.session.create_loader = cache(botocore.loaders.create_loader)
 
 
 class Aws:
-    """What a test has of the simulator: what was asked (``log``, ``counts``, ``writes``), what goes wrong (``faults``), and its time (``clock``)."""
+    """A test's handle on the simulator: its calls (``log``, ``counts``, ``writes``), injected faults (``faults``) and time (``clock``)."""
 
     def __init__(self, simulator: Simulator, url: str, clock: ManualClock) -> None:
         self.simulator = simulator
@@ -78,7 +78,7 @@ class Aws:
 
     @property
     def violations(self) -> list[Violation]:
-        """What was asked or answered against the service models. Empty at the end: a test that provokes some clears them."""
+        """Requests and responses that violated the service models. The list must end empty: a test that provokes violations clears them."""
         return self.simulator.violations
 
     @property

@@ -55,7 +55,7 @@ class Account:
         self.simulated.faults.append(Fault(kind, service, operation, **more))
 
     def state(self, kind: type[Any]) -> Any:
-        """What a backend of ours keeps."""
+        """Return the state of one of our own backends."""
         return self.simulated.world.state(kind, self.simulated.account_id, self.simulated.region)
 
 

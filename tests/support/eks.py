@@ -17,7 +17,7 @@ from simulator.eks.state import Cluster, EksState
 
 
 class Account:
-    """What the tests do over and over. ``refused`` is how EKS says no: its code and its message."""
+    """Common steps of the EKS tests. ``refused`` gives the code and message of EKS's error."""
 
     def __init__(self, aws: Aws) -> None:
         self.aws = aws

@@ -53,7 +53,7 @@ class Run:
 
     @property
     def refusal(self) -> str:
-        """What a run that failed showed, as one line: Ansible wraps it."""
+        """Return the output of a failed run as one line, because Ansible wraps it."""
         assert self.failed, self.shown
         return " ".join(self.shown.split())
 

@@ -96,7 +96,7 @@ class Environment:
         return [line.removeprefix("DELETE ") for line in self.kube.log if line.startswith("DELETE")]
 
     def left(self) -> dict[str, list[str]]:
-        """What costs, or would be in the next one's way, as boto3 tells it, by kind; empty for nothing."""
+        """Ask boto3 for leftover resources that cost money or would block the next environment. Return them by kind; empty if there are none."""
         ec2, elb = self.aws.client("ec2"), self.aws.client("elbv2")
         records = self.aws.client("route53").list_resource_record_sets(HostedZoneId=self.zone)["ResourceRecordSets"]
         found = {

@@ -40,7 +40,7 @@ class Environment:
         return {name: self._template(value) for name, value in (own | trusted(task["vars"])).items()}
 
     def role(self, role: str, name: str, **learned: Any) -> Any:
-        """One variable of a role, with all that it gets."""
+        """Evaluate a role's variable with all of the role's inputs."""
         return variable(role, name, **self.inputs(role), **learned)
 
     def task(self, role: str, module: str, **learned: Any) -> dict[str, Any]:

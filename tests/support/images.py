@@ -107,7 +107,7 @@ def digests_under(fake: FakeRegistry, repository: str, digest: str) -> set[str]:
 
 
 def listed(fake: FakeRegistry, subject: str, repository: str = "prod/app") -> set[str]:
-    """What a client of this registry would find."""
+    """Return the referrers that a client of this registry would find."""
     if fake.referrers_api:
         found = [(name, json.loads(body)) for (where, name), (_, body) in fake.manifests.items() if where == repository]
         return {name for name, value in found if value.get("subject", {}).get("digest") == subject}

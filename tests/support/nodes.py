@@ -98,7 +98,7 @@ class Cluster:
             self.state(node, "running")
 
     def state(self, node: str, status: str) -> None:
-        """What podman says of a node."""
+        """Set the status that podman reports for a node."""
         labels = {"io.x-k8s.kind.role": "worker" if node == WORKER else "control-plane"}
         networks = {"Networks": {CLUSTER: {"IPAddress": ADDRESSES[node]}}}
         described = [{"Config": {"Labels": labels}, "State": {"Status": status}, "NetworkSettings": networks}]
@@ -155,7 +155,7 @@ class Cluster:
 
     @property
     def log(self) -> list[str]:
-        """What was done, in order."""
+        """Return the logged actions in order."""
         path = self.root / "log"
         return path.read_text().splitlines() if path.exists() else []
 
@@ -163,7 +163,7 @@ class Cluster:
         (self.root / "log").unlink(missing_ok=True)
 
     def served(self, address: str, port: int) -> bytes:
-        """What a TLS client is shown there: etcd reads its files for each, unless it is broken; others when they are started."""
+        """Return the certificate served there. etcd rereads its files for each client, unless it is broken; other programs read them at start."""
         node = next(name for name, each in ADDRESSES.items() if each == address)
         rereads = HOLDERS[port] == "etcd" and not (self.root / "broken/etcd").exists()
         path = self.root / node / ("" if rereads else f"run/holds/{HOLDERS[port]}") / PORTS[port]

@@ -14,7 +14,7 @@ VOLUMES = {"configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "persiste
 
 
 def violations(spec: dict[str, Any]) -> list[str]:
-    """What the admission of a namespace that enforces ``restricted`` would refuse in a pod spec; empty if nothing."""
+    """Return the violations that a namespace enforcing ``restricted`` would find in a pod spec."""
     return [*_pod(spec), *(line for kind in ("initContainers", "containers") for item in spec.get(kind, []) for line in _container(spec, item))]
 
 

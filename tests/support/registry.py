@@ -22,7 +22,7 @@ INDEX = "application/vnd.oci.image.index.v1+json"
 
 @dataclass
 class Fault:
-    """What goes wrong: the next ``times`` requests of this method whose path matches get this answer instead.
+    """An injected fault: the next ``times`` requests of this method whose path matches get this answer instead.
 
     ``reset`` closes the connection without an answer; ``cut`` sends that many bytes of the right answer and then closes it;
     ``corrupt`` changes the body of the right answer; ``take`` reads that many bytes of an upload and then closes the connection.
@@ -215,7 +215,7 @@ class _Handler(BaseHTTPRequestHandler):
                 self.fake.parts[name] = self.fake.parts.get(name, b"") + data
             else:
                 self.fake.parts.pop(name, None)
-        # What was sent and not read would make this a reset that hides everything: that is what is wanted.
+        # Closing with unread data causes a reset that hides everything. That is intended.
         self.close_connection = True
 
     cut: int | None = None

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What holds for every schema of a document that people write."""
+"""Checks for every schema of a document that people write."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the rendering tests share: an environment in which everything is bound, and YAML that reads well in a diff."""
+"""Helpers of the rendering tests: an environment in which everything is bound, and YAML that reads well in a diff."""
 
 from __future__ import annotations
 

@@ -42,7 +42,7 @@ def front(port: int, folder: Path, name: str = "localhost") -> Iterator[tuple[st
 
 
 def relay(source: socket.socket, target: socket.socket) -> None:
-    """What one says to the other, until it has said all."""
+    """Copy data from ``source`` to ``target`` until the stream ends."""
     with suppress(OSError):
         while data := source.recv(1 << 16):
             target.sendall(data)

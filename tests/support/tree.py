@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stands where in the checkout, for the tests that hold its walls."""
+"""The layout of the checkout, for the tests that enforce its boundaries."""
 
 from __future__ import annotations
 

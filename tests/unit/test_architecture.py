@@ -220,7 +220,7 @@ def test_playbooks_decide_little() -> None:
 
 # --- roles
 
-# What Ansible gives to every task; everything else that a role reads is its own.
+# Variables that Ansible gives to every task. All others that a role reads must be its own.
 MAGIC = re.compile(r"(ansible_\w+|item|omit|vars|role_path|role_name|inventory_hostname|hostvars|lookup|query|now|undef|range|dict|namespace|true|false|none)$")
 BARE = ("when", "failed_when", "changed_when", "until", "that", "loop")
 

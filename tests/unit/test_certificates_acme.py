@@ -71,7 +71,7 @@ class Environment:
         }
 
     def _serve(self, connection: socket.socket) -> None:
-        """What is in the Secret now."""
+        """Serve the certificate that is in the Secret now."""
         data = self.kube.objects[SECRET]["data"]
         pem = self.folder / "served.pem"
         pem.write_bytes(b"".join(base64.b64decode(data[key]) for key in ("tls.key", "tls.crt")))

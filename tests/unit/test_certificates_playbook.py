@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What certificates.yml takes for ours, and for served as it should be."""
+"""Check which certificates certificates.yml treats as ours, and as correctly served."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def test_what_our_authority_signed_is_renewed_whoever_runs_the_rest(registry: st
 
 
 class Environment:
-    """One on AWS as its roles left it: a public name, a certificate that ACM issued and one that it was given, a database, a cluster."""
+    """An AWS environment as its roles left it: a public name, an issued and an imported ACM certificate, a database and a cluster."""
 
     def __init__(self, simulated: aws.Aws, lists: Lists, zoo: Zoo, kube: KubeApi, folder: Path) -> None:
         self.aws, self.lists, self.zoo, self.kube, self.state = simulated, lists, zoo, kube, folder / "prod"
@@ -91,7 +91,7 @@ class Environment:
         gateway |= {"port": self.zoo.ports["gateway"], "addresses": ["127.0.0.1"]}
         known = PROD | {"slipway_state_dir": str(self.state), "aws_region": self.aws.region, "certificates_ca_file": str(self.zoo.folder / "root.pem")}
         play = load_yaml(CHECKOUT / "playbooks/certificates.yml")
-        # What begins a run takes the environment's lock and asks of what is built; it has tests of its own.
+        # Skip the first task, which takes the environment's lock and checks the builds; it has its own tests.
         play[0]["pre_tasks"] = play[0]["pre_tasks"][1:]
         play[0]["vars_files"] = [str(CHECKOUT / "playbooks" / name) for name in play[0]["vars_files"]]
         text = yaml.safe_dump(play).replace("tasks/renew.yml", str(CHECKOUT / "playbooks/tasks/renew.yml"))

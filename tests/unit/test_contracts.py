@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is promised and what is there agree: inputs of roles with their defaults, options of modules with their documentation."""
+"""Declarations match the code: role inputs match their defaults, and module options match their documentation."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ def same(left: object, right: object) -> bool:
 
 
 def described(options: dict[str, Any], where: str) -> Iterator[str]:
-    """What is wrong with the options of a role, those inside options too."""
+    """Yield the problems of a role's options, including nested options."""
     for name, option in options.items():
         label = f"{where}{name}"
         kind = option.get("type")

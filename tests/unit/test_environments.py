@@ -24,7 +24,7 @@ from support.tree import CHECKOUT, load_yaml
 INVENTORIES = CHECKOUT / "inventories"
 SHARING = ("dev", "stage")
 Things = dict[tuple[str, ...], Any]
-"""What is said of each thing, by kind, namespace and name."""
+"""The description of each object, by kind, namespace and name."""
 
 
 @cache
@@ -98,7 +98,7 @@ def in_cluster(environment: Environment) -> Things:
 
 @cache
 def in_account(environment: Environment) -> Things:
-    """What roles make in AWS. A name that belongs to one environment is described by it alone."""
+    """Return the AWS resources that roles create. A name that belongs to one environment is described by it alone."""
     name = environment.name
     tags = environment.of("slipway.registry_tags")
     found: Things = {("repository", each["name"]): (each, tags) for each in environment.role("registry", "__registry_repositories")}
@@ -250,7 +250,7 @@ def test_domains_below_the_zone_and_without_one_are_fine() -> None:
 
 
 def typed(*argv: str) -> str:
-    """What is said to whom nothing is done for, in one line."""
+    """Run a command that must fail without a change, and return its output as one line."""
     done = ansible_playbook(*argv)
     assert done.returncode != 0
     assert "changed=1" not in done.stdout

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What everything runs on: the commands, the packages, and what a machine that lacks something is told."""
+"""The project's tooling: commands, packages, and the messages on a machine that lacks a prerequisite."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run SQL with ``psql`` in a pod: as the superuser of the server in that pod, or with a login to another server.
 
-The superuser of our own server can only use the unix socket (peer authentication). Whoever may exec into the pod is superuser, and there is no
+The superuser of our own server can only use the unix socket (peer authentication). Anyone who may exec into the pod is superuser, and there is no
 password that could leak. Another server has a password, which the pod gets with the script and keeps while ``psql`` runs. Both are sent through
 standard input, so neither appears in an argument list, an object of the cluster or the API server's audit log.
 """

@@ -16,7 +16,7 @@ _NAME = "eks:eks-cluster-name"
 
 
 def refusal(role: str, cluster: str, tags: Mapping[str, str], *, exists: bool) -> str:
-    """What AWS says of a load balancer with these tags, all of them; "" if it may be. ``exists``: they are set on one that is there."""
+    """Return AWS's refusal of a load balancer with this full set of tags, or "" if it is allowed. ``exists``: the tags are set on an existing one."""
     action = "AddTags" if exists else "CreateLoadBalancer"
     context = {"aws:tagkeys": "\n".join(sorted(tags)), f"aws:principaltag/{_NAME}": cluster}
     context |= {f"aws:{'resource' if exists else 'request'}tag/{_NAME}": cluster}

@@ -21,7 +21,7 @@ Backend = tuple[str, str, int]
 
 @dataclass(frozen=True)
 class Rule:
-    """One match of one rule. ``backends``: with their weights."""
+    """A single match of a route's rule. ``backends``: the backends with their weights."""
 
     hostname: str
     match: Mapping[str, Any]
@@ -40,7 +40,7 @@ class Rule:
 
 
 def rules(attached: Iterable[Attached]) -> list[Rule]:
-    """In the order in which they are tried."""
+    """Return the rules in the order of evaluation."""
     found = []
     for each in attached:
         metadata = each.route["metadata"]
@@ -87,7 +87,7 @@ def _weighted(rule: Rule, addresses: Mapping[Backend, list[str]]) -> list[dict[s
 
 
 def expression(rule: Rule) -> str:
-    """What Traefik is to match (its documentation, "Rules & Priority")."""
+    """Build Traefik's matching rule (its documentation, "Rules & Priority")."""
     match = rule.match
     parts = [_host(rule.hostname), _path(match.get("path") or {})]
     parts += [f"Method({_text(match['method'])})"] if match.get("method") else []
@@ -127,7 +127,7 @@ def _middlewares(rule: Rule) -> list[dict[str, Any]]:
 
 
 def _redirect(wanted: Mapping[str, Any]) -> dict[str, Any]:
-    """With the port in it, as an ALB writes it; of the address everything that is not named stays. (Traefik answers 308 and 307 to what is no GET.)"""
+    """Build a redirect that includes the port, as an ALB does. Unnamed parts of the URL stay. Traefik answers 308 and 307 to methods other than GET."""
     scheme = wanted.get("scheme") or "${1}"
     port = f":{wanted['port']}" if wanted.get("port") else ""
     path = (wanted.get("path") or {}).get("replaceFullPath") or "${3}"

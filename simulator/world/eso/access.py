@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who reads, and what it may: EKS Pod Identity for the operator's service account, and the policies of its role.
+"""The operator's identity and permissions: EKS Pod Identity for its service account, and the policies of its role.
 
 EKS User Guide: "Learn how EKS Pod Identity grants pods access to AWS services", "Session tags". Secrets Manager User Guide: "Determine who has
 permissions to your AWS Secrets Manager secrets". KMS Developer Guide: "Key policies".
@@ -25,12 +25,12 @@ _OWN_KEY = "alias/aws/secretsmanager"
 
 
 class AccessError(Exception):
-    """Why there are no credentials, or why they are not enough; in AWS's words where it has some."""
+    """Credentials are missing or insufficient. The message uses AWS's wording where there is one."""
 
 
 @dataclass(frozen=True)
 class Session:
-    """A role that was assumed. ``limits``: policies that each have to allow it, too: of the session, and the role's boundary."""
+    """An assumed role. ``limits``: the session policies and the role's boundary, each of which must also allow an action."""
 
     role: str
     arn: str
@@ -66,7 +66,7 @@ def of_pod(cluster: Cluster, namespace: str, service_account: str, now: datetime
 
 
 def association(cluster: Cluster, namespace: str, service_account: str, now: datetime) -> Mapping[str, Any] | None:
-    """The association of a service account, if it counts."""
+    """Return the association of a service account, if it has taken effect."""
     there = cluster.counting(now).associations.values()
     return next((each for each in there if (each["namespace"], each["serviceAccount"]) == (namespace, service_account)), None)
 
@@ -110,7 +110,7 @@ def may_read(session: Session, secret: Any, stage: str) -> None:
 
 
 def _check(session: Session, action: str, resource: str, policy: Any, context: Mapping[str, str], *, root: bool = False) -> None:
-    """In the same account either side is enough; ``root``: the resource's policy has the last word, and may leave it to the account's policies."""
+    """Within an account, either policy is enough. ``root``: the resource's policy decides, and may delegate to the account's policies."""
     ask = _ask(session, action, resource, context)
     try:
         identity = _identity(session, ask)
@@ -125,7 +125,7 @@ def _check(session: Session, action: str, resource: str, policy: Any, context: M
 
 
 def _account(session: Session) -> frozenset[str]:
-    """As policies name an account, and with it whoever its own policies let."""
+    """Return the names by which a policy refers to the account, and so to each principal that the account's own policies allow."""
     return frozenset({f"arn:{session.partition}:iam::{session.account}:root", session.account})
 
 

@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which pods know where EKS Pod Identity has their credentials.
+"""Track which pods have the address of EKS Pod Identity's credentials.
 
-EKS adds that to a pod when it is created, if the association counts by then, and never afterwards. What the pod's own specification says is kept
+EKS adds the address when it creates a pod, if the association is in effect by then, and never later. It keeps the pod's own settings
 (https://github.com/aws/amazon-eks-pod-identity-webhook, pkg/handler/handler.go).
 """
 
@@ -21,7 +21,7 @@ class Pods:
         self._informed: dict[str, bool] = {}
 
     def informed(self, pods: Sequence[Mapping[str, Any]], associated: bool) -> bool:
-        """Whether one of these pods knows the place; so does a pod that is created now. ``associated``: whether the association counts."""
+        """Return whether any of these pods has the address; a pod that is created now does. ``associated``: whether the association is in effect."""
         known = self._informed
         self._informed = {uid: known.get(uid, associated or _says(pod)) for pod in pods for uid in [str(pod["metadata"]["uid"])]}
         return any(self._informed.values()) or not pods

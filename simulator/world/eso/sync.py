@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is to be done about one ExternalSecret now."""
+"""Decide the next action for an ExternalSecret."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ Object = dict[str, Any]
 
 @dataclass(frozen=True)
 class Synced:
-    """How it went: the condition's ``reason`` and ``message``, the event's ``text``; ``secret`` to be written, or ``delete`` it.
+    """The outcome: the condition's ``reason`` and ``message``, the event's ``text``, and the ``secret`` to write or whether to ``delete`` it.
 
     ``owns``: Secrets of this ExternalSecret that have other names have to go. ``binds``: the Secret's name, for the status.
     """
@@ -136,6 +136,6 @@ def is_due(manifest: Object, wanted: Wanted, now: datetime) -> bool:
 
 
 def finalize(manifest: Object, live: Object) -> bool:
-    """Whether the Secret goes with its ExternalSecret; one that is owned goes by Kubernetes' own hand anyway."""
+    """Return whether to delete the Secret with its ExternalSecret. Kubernetes deletes an owned Secret anyway."""
     owned = any(each.get("controller") and each.get("uid") == manifest["metadata"]["uid"] for each in live["metadata"].get("ownerReferences") or ())
     return owned and (manifest["spec"].get("target") or {}).get("deletionPolicy") == "Delete"

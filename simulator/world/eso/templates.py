@@ -22,11 +22,11 @@ _FUNCTIONS: Mapping[str, Callable[[str], str]] = {
 
 
 class TemplateError(Exception):
-    """Why a template gives nothing."""
+    """A template cannot be rendered."""
 
 
 def problems(text: str) -> list[str]:
-    """What is not understood here."""
+    """Return a message for each action that the simulator does not understand."""
     return [f"the template {{{{{action}}}}} is not understood by the simulator" for _, action, _ in _ACTION.findall(text) if not _parsed(action)]
 
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a secret's text holds: a property of it, or all of its members; as the operator reads it (Go's encoding/json, and gjson for paths)."""
+"""Extract a property or all members from a secret's text, as the operator does (Go's encoding/json, and gjson for paths)."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ _DECODER = json.JSONDecoder()
 
 
 class ContentError(Exception):
-    """What is wrong with a secret's text; never with a word of it."""
+    """A secret's text is invalid. The message never quotes the text."""
 
 
 def property_of(text: str, path: str, key: str) -> bytes:
-    """A member of JSON: by its name, dots included, else by way of the members above it."""
+    """Return a JSON member: look up the whole name, dots included, and then the name as a path."""
     members = _try_members(text)
     raw = members.get(path)
     for part in path.split(".") if raw is None and not _PATTERNS.search(path) else ():

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an ExternalSecret asks for, by the published schema (external-secrets.io/v1); and what of it can't be had here, in words."""
+"""Read an ExternalSecret by the published schema (external-secrets.io/v1), and describe the features that the simulator lacks."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class StoreRef:
 
 @dataclass(frozen=True)
 class Item:
-    """One secret to be read. ``secret_key``: where it goes, "" if its members go where they are called. ``where``: in the operator's words."""
+    """A secret to read. ``secret_key``: its target key, or "" if its members keep their names. ``where``: its location, in the operator's wording."""
 
     where: str
     secret_key: str
@@ -95,7 +95,7 @@ class Wanted:
 
 
 def read(manifest: Object) -> Wanted:
-    """With the defaults of the schema. What ``problems`` says is wrong with it has to be looked at first."""
+    """Read the manifest with the schema's defaults. Check it with ``problems`` first."""
     spec, metadata = manifest["spec"], manifest["metadata"]
     target = spec.get("target") or {}
     items = [_item(f"error processing spec.dataFrom[{at}].extract", "", each["extract"], each, spec) for at, each in enumerate(spec.get("dataFrom") or ())]
@@ -115,7 +115,7 @@ def read(manifest: Object) -> Wanted:
 
 
 def problems(manifest: Object) -> list[str]:
-    """Why this can't be done: what the operator would refuse, and what it knows and this doesn't."""
+    """Return the errors that the operator would report, and the operator's features that the simulator lacks."""
     spec = manifest["spec"]
     target = spec.get("target") or {}
     found = [f"spec.{path} is not understood by the simulator" for path in unknown(spec, _UNDERSTOOD)]

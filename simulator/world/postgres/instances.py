@@ -78,11 +78,11 @@ class Databases:
             instance.server.stop()
 
     def problem(self) -> str:
-        """Why there can be none; "" if there can."""
+        """Return the reason why no instance can be created, or ""."""
         return "" if programs.find() else programs.MISSING
 
     def create(self, facts: Facts) -> None:
-        """Begins to. Whatever had this name is gone."""
+        """Start creating an instance. It replaces any instance of the same name."""
         found = programs.find(facts.version.partition(".")[0])
         if found is None:
             raise ServerError(programs.MISSING)
@@ -97,7 +97,7 @@ class Databases:
         instance.worker.submit(self._guarded, instance, lambda: self._make(instance, verifier))
 
     def state(self, name: Name) -> str:
-        """STARTING, RUNNING if it answers now, FAILED, GONE. One that has died is started again."""
+        """Return STARTING, RUNNING (it answers now), FAILED or GONE. Restart an instance that has died."""
         instance = self._instances.get(name)
         if instance is None:
             return GONE
@@ -106,7 +106,7 @@ class Databases:
         return instance.state
 
     def failure(self, name: Name) -> tuple[str, str]:
-        """RDS's status and the reason of one that has FAILED."""
+        """Return RDS's status and the reason for a FAILED instance."""
         return self._instances[name].failure
 
     def restart(self, name: Name, parameters: Mapping[str, str] | None = None, port: int = 0) -> None:
@@ -135,7 +135,7 @@ class Databases:
         instance.worker.submit(self._guarded, instance, work)
 
     def parameters(self, name: Name) -> Mapping[str, str]:
-        """Those that are in effect; what was begun may still change them."""
+        """Return the parameters in effect. An operation in progress may still change them."""
         return self._instances[name].parameters
 
     def set_password(self, name: Name, password: str) -> None:
@@ -165,7 +165,7 @@ class Databases:
         instance.worker.shutdown()
 
     def settle(self, name: Name) -> None:
-        """Waits until what was begun is done."""
+        """Wait for the operations in progress."""
         instance = self._instances[name]
         done: Future[None] = instance.worker.submit(lambda: None)
         done.result()

@@ -27,7 +27,7 @@ _SSL_REQUEST = struct.pack("!ii", 8, 80877103)
 
 
 class ServerError(Exception):
-    """What a program said when it failed; no secret is ever told to one."""
+    """A program failed. The message has its output, which is safe because no program is given a secret."""
 
 
 class Server:
@@ -172,7 +172,7 @@ class Server:
 
 
 def kill_left(folder: Path) -> None:
-    """A server of this folder that outlived whoever started it."""
+    """Kill a server of this folder that outlived its parent process."""
     data = folder / "data"
     try:
         pid = int((data / "postmaster.pid").read_text().splitlines()[0])

@@ -112,7 +112,7 @@ def compare(folder: Path, host: str, repository: str, digest: str) -> int:
 
 
 def listed(folder: Path, host: str, repository: str, subject: str) -> list[str]:
-    """What a client finds under a subject: by the API where there is one, else by the tag."""
+    """Return a subject's referrers as a client finds them: through the API if there is one, else through the tag."""
     status, body = get(host, folder, f"{repository}/referrers/{subject}")
     if status == 404:
         body = get(host, folder, f"{repository}/manifests/{subject.replace(':', '-')}")[1]

@@ -57,7 +57,7 @@ PARSERS = ("json.load", "json.loads", "yaml.load", "yaml.load_all", "yaml.safe_l
 
 
 def test_whoever_parses_has_a_limit() -> None:
-    """What ``json.dumps`` has just written is no input."""
+    """Fresh output of ``json.dumps`` does not count as input."""
     found = [
         f"{relative(path)}:{node.lineno}"
         for path in python_files("plugins")

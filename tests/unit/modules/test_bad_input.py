@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a new user gets wrong with the modules that reach registries: one message each that says what, where, and what to write instead."""
+"""A new user's mistakes with the registry modules. Each gets a single message that names the mistake, its location and the correction."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stands in the way is told all at once, and then nothing has been touched."""
+"""Preflight reports all obstacles at once, before anything is changed."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every action does: a worker ends with the run it works for, even when that is killed."""
+"""Behaviour of every action: a worker ends with its run, even if the run is killed."""
 
 from __future__ import annotations
 

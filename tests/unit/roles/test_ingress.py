@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role ingress sends to a cluster, rendered by Ansible's own templating."""
+"""The objects that the role ingress sends to a cluster, rendered by Ansible's own templating."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role postgres sends to a cluster and returns for a server in RDS, rendered by Ansible's own templating."""
+"""The role postgres: its cluster objects and its result for a server in RDS, rendered by Ansible's own templating."""
 
 from __future__ import annotations
 

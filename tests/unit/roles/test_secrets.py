@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the role secrets asks of AWS and sends to a cluster, rendered by Ansible's own templating."""
+"""The role secrets: its requests to AWS and its cluster objects, rendered by Ansible's own templating."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What goes wrong on demand, as a client sees it."""
+"""Injected faults, as a client sees them."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is noted of calls: enough to count and to show, and nothing secret."""
+"""The call log has enough to count and show calls, and no secrets."""
 
 from __future__ import annotations
 

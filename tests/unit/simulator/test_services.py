@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What moto does as AWS does: the services that roles use, from making to deleting, with every message held against the models."""
+"""moto behaves like AWS for the services that roles use, from creation to deletion. Every message is checked against the models."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What botocore's models don't have is a violation, whoever says it; and what they have is none."""
+"""A request or response is a violation exactly if botocore's models don't allow it."""
 
 from __future__ import annotations
 

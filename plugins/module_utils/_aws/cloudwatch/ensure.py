@@ -38,7 +38,7 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
 
 
 def _state(aws: Aws, alarm: Mapping[str, Any]) -> State:
-    """Return the settings of an alarm. One that somebody replaced by another type has no query."""
+    """Return the settings of an alarm. An alarm that was replaced by another type has no query."""
     criteria = (alarm.get("EvaluationCriteria") or {}).get("PromQLCriteria") or {}
     return {
         "query": criteria.get("Query", ""),

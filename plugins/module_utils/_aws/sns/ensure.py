@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Manage topics and their subscriptions (module ``sns_topic``).
 
-Whoever receives the messages must confirm a subscription. Until then, SNS lists it without an ARN, and it can't be removed.
+The recipient must confirm a subscription. Until then, SNS lists it without an ARN, and it can't be removed.
 """
 
 from __future__ import annotations

@@ -69,7 +69,7 @@ class Scene:
         self.wire = Wire(pebble.ca_file)
 
     def ensure(self, check_mode: bool = False, wire: Wire | None = None, **other: Any) -> Result:
-        """What a task with the scene's request, changed by ``other``, gives; ``wire`` is a new one unless it is given."""
+        """Return the result of a task with the scene's request, changed by ``other``. ``wire`` defaults to a new one."""
         self.wire = wire or Wire(self.pebble.ca_file)
         clock = Clock(sleep=self._sleep, now=lambda: datetime.now(UTC) + self.past)
         return ensure(replace(self.request, **other), check_mode, lambda line: None, clock, self.wire)

@@ -68,7 +68,7 @@ def test_check_mode_writes_and_orders_nothing(scene: Scene) -> None:
 
 
 def test_wherever_a_run_ends_the_next_one_finishes_it(pebble: Pebble, tmp_path: Path) -> None:
-    """Cut before each of its requests, and after it (the answer is lost). What is held is whole at each moment, and no order is wasted."""
+    """Interrupt the run before each request, and after it (the response is lost). The stored state is always complete, and no order is wasted."""
 
     class CutError(Exception):
         pass

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What AWS lists, asked over HTTP with boto3; every request and every answer is checked by botocore's service models."""
+"""List AWS's certificates over HTTP with boto3. Every request and response is checked against botocore's service models."""
 
 from __future__ import annotations
 

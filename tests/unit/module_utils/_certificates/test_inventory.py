@@ -72,7 +72,7 @@ def test_what_two_parts_find_is_there_once() -> None:
 
 
 def test_what_was_read_in_two_ways_keeps_both_reasons() -> None:
-    """One store that is named with two passwords: neither hides what is wrong with the other."""
+    """A store is listed with two passwords: neither error hides the other."""
     failed = [Found("file", "/k.p12", problems=(Problem("wrong_password", text),)) for text in ("the first", "the second", "the first")]
     assert [row.reasons for row in rows(given(*failed))] == [("the first",), ("the second",)]
 

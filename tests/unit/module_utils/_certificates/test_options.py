@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What people write becomes one request, or one clear error: what, where, and what to write instead."""
+"""Options become a request, or a single clear error that names the mistake, its location and the correction."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the collection itself makes is found under names that people know."""
+"""The collection's own certificates are found under familiar names."""
 
 from __future__ import annotations
 

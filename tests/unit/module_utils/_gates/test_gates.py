@@ -451,7 +451,7 @@ def test_only_the_highest_good_candidate_is_released() -> None:
         good = [number for number, state in zip(digests, chosen, strict=True) if state == "good"]
         for number, digest in digests.items():
             given = Facts(facts=tuple(facts), releases=stage(digest, 40), tags=tags)
-            # What soaked for another candidate did so before it was replaced, so each is looked at while it runs.
+            # Another candidate soaked before it was replaced, so evaluate each candidate while it runs.
             found = [
                 entry
                 for entry in evaluate(policy(), replace(CANDIDATE, digest=digest), given, NOW)

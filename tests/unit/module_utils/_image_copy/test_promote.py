@@ -85,7 +85,7 @@ def test_requests_of_a_cold_promotion(fake: FakeRegistry) -> None:
     assert result.images[0].state == "changed"
     assert_same(fake, fake, digest)
     assert result.requests == fake.count()
-    # 18 blobs + 2 x 2 children + source, tag and index, and the reading of the tag. One more where it is not known that the repository is empty.
+    # 18 blobs + 2 x 2 children + source, tag and index, and reading the tag. Add 1 if the repository is not known to be empty.
     assert fake.count() <= 27
     assert (fake.count("POST"), fake.count("PUT"), fake.count("GET")) == (18, 4, 5)
     assert result.images[0].blobs_mounted == 18
@@ -320,7 +320,7 @@ def test_a_blob_that_is_too_large_for_one_request_goes_in_parts(fake: FakeRegist
 
 
 def test_memory_stays_flat(fake: FakeRegistry, other: FakeRegistry) -> None:
-    # What our side holds at a time, not what the fake registries keep.
+    # Measure our side's peak memory, not the data that the fake registries keep.
     from ansible_collections.slipway.platform.plugins.module_utils._http.transport import Pool, trust
     from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Descriptor
     from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest

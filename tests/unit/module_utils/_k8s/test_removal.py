@@ -42,7 +42,7 @@ def deploy(api: KubeApi, client: Client, *namespaces: str) -> None:
 
 
 def cascade(api: KubeApi) -> None:
-    """What a namespace holds goes with it, and the driver's volume with the claim."""
+    """Delete a namespace's objects with the namespace, and the driver's volume with its claim."""
     for path in [
         path for path in api.objects if path.count("/namespaces/") and f"/api/v1/namespaces/{path.split('/namespaces/')[1].split('/')[0]}" not in api.objects
     ]:

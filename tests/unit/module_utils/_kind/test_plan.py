@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is done about what is seen."""
+"""Plan the actions for each observed state."""
 
 from __future__ import annotations
 

@@ -92,7 +92,7 @@ def test_a_private_and_a_public_registry_in_one_task(tmp_path: Path, monkeypatch
 
 
 def test_repositories_of_one_registry_with_a_credential_each(tmp_path: Path) -> None:
-    """One may read dev, the other write prod; both stand in one file, and a token for one is not shown for the other."""
+    """A file has a credential that reads dev and another that writes prod. Neither's token is sent to the other repository."""
     with serve(FakeRegistry(auth="bearer")) as fake:
         images.image(fake, "dev/app", tag="rc")
         file = write(tmp_path / "auth.json", **{fake.host: user("nobody"), f"{fake.host}/dev": user("reader"), f"{fake.host}/prod/app": user("writer")})

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who logs in: the superuser in the pod, or whom Secrets Manager names."""
+"""Choose the login: the superuser in the pod, or the user that Secrets Manager names."""
 
 from __future__ import annotations
 

@@ -105,7 +105,7 @@ class World:
             self.say(digest, "approved", by=person, environment="prod", plan=prepared.hash, expires=moments.text(self.now + timedelta(hours=8)))
 
     def carry(self, prepared: Prepared) -> None:
-        """What image_promote does, as far as a record can see it: manifests, referrers and tags are at the destination."""
+        """Imitate image_promote as far as a record can tell: put manifests, referrers and tags at the destination."""
         for (repository, digest), content in list(self.fake.manifests.items()):
             if repository == "stage/hello":
                 self.fake.manifests["prod/hello", digest] = content
@@ -431,7 +431,7 @@ def promoted(world: World, digest: str, by: str) -> None:
 
 
 def test_a_forged_record_opens_no_way_back(world: World) -> None:
-    """Who may approve holds a key of the policy, too; a rollback goes past verification and soak, and so must not be had by such a key."""
+    """Approvers also hold a key of the policy. A rollback skips verification and soak, so such a key must not enable one."""
     count_only(world, records="ci")
     digest = world.image("v1.3.0")
     promoted(world, digest, by="eve")

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What must hold for every manifest, whatever the workload."""
+"""Properties of every manifest, for any workload."""
 
 from __future__ import annotations
 

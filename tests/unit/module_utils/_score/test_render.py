@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What each thing a service asks for becomes."""
+"""Render each feature that a service can ask for."""
 
 from __future__ import annotations
 
@@ -294,7 +294,7 @@ def test_a_variable_that_contains_secrets_is_put_together_in_the_pod(tmp_path: P
 
 
 def seen(variables: dict[str, str], value: str) -> str:
-    """What the kubelet makes of a value (k8s.io/kubernetes/third_party/forked/golang/expansion)."""
+    """Expand a value as the kubelet does (k8s.io/kubernetes/third_party/forked/golang/expansion)."""
     return re.sub(r"\$(?:\$|\(([^)]*)\)|[^$(])", lambda found: "$" if found[0] == "$$" else variables.get(found[1], found[0]), value)
 
 

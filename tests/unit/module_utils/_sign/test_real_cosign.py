@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the real cosign wrote (tests/fixtures/cosign) verifies with our code, and no changed copy of it does."""
+"""Our code verifies the real cosign's output (tests/fixtures/cosign), and rejects every changed copy."""
 
 from __future__ import annotations
 

@@ -151,7 +151,7 @@ def test_every_kind_has_its_turn_with_flux() -> None:
 
 
 def _patched(repository: Path, flux: dict[str, Any]) -> list[dict[str, Any]]:
-    """What Flux applies: it adds the patches to the kustomization of the folder."""
+    """Return the objects that Flux applies: it adds the patches to the folder's kustomization."""
     overlay = repository / flux["metadata"]["name"]
     overlay.mkdir()
     (overlay / "kustomization.yaml").write_text(yaml.safe_dump({"resources": [f"../{flux['spec']['path']}"], "patches": flux["spec"]["patches"]}))

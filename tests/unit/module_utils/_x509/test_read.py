@@ -163,7 +163,7 @@ def test_a_block_that_is_cut_off_takes_no_other_with_it() -> None:
 
 
 def test_a_megabyte_of_beginnings_is_read_in_no_time() -> None:
-    # One expression for whole blocks took minutes for this, and whoever may write a Secret may write this.
+    # A single regular expression for whole blocks took minutes on this input, which anyone who may write a Secret can supply.
     assert sum(content is None for _, content in read.pem_blocks(b"-----BEGIN CERTIFICATE-----" * 40_000 + b"-----END X-----")) == 40_000
 
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a rehearsal decides and says, without a cluster: ports, names, prerequisites, the report."""
+"""The parts of a rehearsal that need no cluster: ports, names, prerequisites and the report."""
 
 from __future__ import annotations
 

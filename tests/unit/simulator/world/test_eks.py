@@ -44,7 +44,7 @@ def world(api: KubeApi, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iter
 
 
 def review(world: World, value: str) -> dict[str, Any]:
-    """What the API server would ask: only the webhook's kubeconfig is used."""
+    """Send a TokenReview as the API server would, using only the webhook's kubeconfig."""
     cluster = json.loads(Path(world.state.webhook_file).read_text())["clusters"][0]["cluster"]
     context = ssl.create_default_context(cadata=base64.b64decode(cluster["certificate-authority-data"]).decode())
     body = {"apiVersion": "authentication.k8s.io/v1", "kind": "TokenReview", "spec": {"token": value}}

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a rehearsal says of itself: real, stand-in, or accepted and not run."""
+"""A rehearsal reports each part as real, a stand-in, or accepted and not run."""
 
 from __future__ import annotations
 

@@ -50,7 +50,7 @@ def told(world: World) -> Any:
 
 
 def connected(world: World, target: str) -> tuple[bytes, socket.socket]:
-    """What the proxy answers to CONNECT."""
+    """Send CONNECT; return the proxy's response and the connection."""
     connection = socket.create_connection(("127.0.0.1", world.state.ports["proxy"]), 30)
     connection.sendall(f"CONNECT {target} HTTP/1.1\r\nHost: {target}\r\nProxy-Authorization: Basic secret\r\n\r\n".encode())
     return connection.recv(65536), connection
@@ -137,7 +137,7 @@ def test_plain_http(world: World, site: web.Web) -> None:
 
 
 def test_a_proxy_before_this_one(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, site: web.Web) -> None:
-    """What this process was started with is how it goes on; AWS never goes there."""
+    """The proxy forwards through the proxy that its process was started with, but never requests for AWS."""
     with running(tmp_path / "outer") as outer:
         proxy = f"http://somebody:a%20secret@127.0.0.1:{outer.state.ports['proxy']}"
         for name, value in {"https_proxy": proxy, "http_proxy": proxy, "no_proxy": "127.0.0.1"}.items():

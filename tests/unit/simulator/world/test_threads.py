@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whoever looks again and again, and what is said when a look does not succeed."""
+"""Polling threads, and their reports when a poll fails."""
 
 from __future__ import annotations
 

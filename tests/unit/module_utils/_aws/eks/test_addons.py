@@ -180,7 +180,7 @@ def test_a_cause_that_does_not_go_by_itself_fails_at_once(rig: Rig) -> None:
     rig.aws.log.clear()
     checked = run(rig, {"name": METRICS}, check=True)
     assert (checked.changed, rig.aws.writes) == (True, {})
-    # Whoever repeats it has seen to the cause: EKS is asked to try again.
+    # A user who repeats the run has fixed the cause, so EKS is asked to try again.
     result = run(rig, {"name": METRICS})
     assert (result.actions, result.addons[0]["status"]) == (checked.actions, "ACTIVE")
     assert [call.operation for call in rig.aws.log if call.write] == ["UpdateAddon"]

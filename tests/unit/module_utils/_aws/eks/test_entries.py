@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who may enter: entries made, changed, purged, and never more than that."""
+"""Access entries are created, changed and purged, and nothing else is touched."""
 
 from __future__ import annotations
 

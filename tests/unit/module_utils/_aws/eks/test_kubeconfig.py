@@ -31,7 +31,7 @@ def run(rig: Rig, path: Path, check: bool = False, **more: Any) -> kubeconfig.Re
 
 
 def executed(path: Path, **environment: str) -> subprocess.CompletedProcess[str]:
-    """What a client of Kubernetes would run."""
+    """Run the kubeconfig's credential command, as a Kubernetes client would."""
     program = yaml.safe_load(path.read_text())["users"][0]["user"]["exec"]
     return subprocess.run([program["command"], *program["args"]], env={**os.environ, **environment}, capture_output=True, text=True, timeout=60, check=False)
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has to happen, decided from what is there and what is wanted, without AWS."""
+"""Plan the changes from the current and the desired state, without AWS."""
 
 from __future__ import annotations
 

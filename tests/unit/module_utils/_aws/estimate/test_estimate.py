@@ -248,7 +248,7 @@ def test_mistakes() -> None:
 
 
 def _more(pick: random.Random, args: dict[str, Any]) -> None:
-    """One thing more, of any kind."""
+    """Add a single resource of a random kind."""
     cluster, database = args["cluster"], args["database"]
     name = pick.choice([*args["services"], f"new{len(args['services'])}"])
     found = args["services"].setdefault(name, service(0, 0.01, MIB))

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is left of an environment, and of one beside it that must stay as it is."""
+"""Sweep the leftovers of an environment, and leave a neighbouring environment unchanged."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def network(left: Account, *labels: dict[str, str]) -> dict[str, str]:
 
 
 def controllers(left: Account, at: dict[str, str], label: dict[str, str], name: str) -> None:
-    """What load balancer controller, VPC CNI and EBS driver leave, with groups that name each other."""
+    """Create the leftovers of the load balancer controller, VPC CNI and EBS driver, with security groups that refer to each other."""
     ec2, elb = left.client("ec2"), left.client("elbv2")
     given = {"VpcId": at["vpc"], "TagSpecifications": tagged("security-group", label)}
     groups = [ec2.create_security_group(GroupName=f"k8s-{name}-{part}", Description=part, **given)["GroupId"] for part in ("a", "b")]
