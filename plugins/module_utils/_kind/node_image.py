@@ -285,10 +285,10 @@ class _Builder:
         def build(folder: Path, log: Path) -> None:
             source = self._request.files / "containerd"
             go.download(self._go, source, log)
+            symbols = {f"{_CONTAINERD}/version.Version": go.program_version(self._go, source, f"{_CONTAINERD}/cmd/containerd")}
             for program in node_root.RUNTIME:
-                package = f"{_CONTAINERD}/cmd/{program}"
-                symbols = {f"{_CONTAINERD}/version.Version": go.program_version(self._go, source, package)}
-                go.build(self._go, source, package, folder / program, log=log, symbols=symbols, tags=_SHIM_TAGS if "shim" in program else "")
+                package, tags = ("./shim", _SHIM_TAGS) if "shim" in program else (f"{_CONTAINERD}/cmd/{program}", "")
+                go.build(self._go, source, package, folder / program, log=log, symbols=symbols, tags=tags)
 
         return self._artifact("containerd", self._plan.containerd, "compiling containerd", build)
 
