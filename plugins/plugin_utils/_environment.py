@@ -23,9 +23,22 @@ class EnvironmentLookup(LookupBase):
         """Return the value of a variable; None if it is undefined, or uses an undefined one."""
         if self._templar is None or name not in variables:
             return None
+        if _is_plain(variables[name]):  # Ansible would copy it, which for the results of all roles takes longer than most tasks
+            return variables[name]
         try:
             return self._templar.template(variables[name])
         except AnsibleUndefinedVariable:
             if name == "slipway_environment":
                 raise  # the error lists the environments to choose from
             return None
+
+
+def _is_plain(value: object) -> bool:
+    """Tell whether a value has neither templates nor encrypted texts."""
+    if isinstance(value, str):
+        return "{" not in value and not value.startswith("#jinja2:")
+    if isinstance(value, dict):
+        return all(map(_is_plain, value.values()))
+    if isinstance(value, list):
+        return all(map(_is_plain, value))
+    return value is None or isinstance(value, int | float)
