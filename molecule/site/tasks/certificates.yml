@@ -13,18 +13,22 @@
   vars: &looked
     __looked: "{{ (lookup('ansible.builtin.file', slipway_state_dir ~ '/certificates/certificates.json') | from_json).certificates }}"
 
+- name: Create the file that keeps the requests going
+  ansible.builtin.tempfile:
+    prefix: slipway-users-
+  register: __marker
+
 # Only the sample service promises to lose no request.
-- name: Send requests to the sample service for 90 seconds
+- name: Send requests to the sample service
   ansible.builtin.command:
     argv:
       - "{{ ansible_playbook_python }}"
-      - benchmarks/load/load.py
+      - molecule/site/users.py
       - "{{ __summary.services | selectattr('name', 'equalto', 'hello') | map(attribute='url') | first }}"
-      - --rate=20
-      - --seconds=90
-      - "--ca={{ __summary.ca_file }}"
+      - "{{ __summary.ca_file }}"
+      - "{{ __marker.path }}"
     chdir: "{{ slipway_project_dir }}"
-  async: 200
+  async: 700
   poll: 0
   changed_when: false
   register: __load
@@ -64,14 +68,18 @@
       argv: [certificates.yml, -i, molecule/inventory, -e, renew=true, -e, "{{ __minutes }}"]
       says: ["{{ __summary.url | urlsplit('hostname') }}:[0-9]+: [0-9A-F]+\\s+before"]
 
-- name: Wait for the last request
+- name: Stop the requests
+  ansible.builtin.file:
+    path: "{{ __marker.path }}"
+    state: absent
+
+- name: Check that no request failed
   ansible.builtin.async_status:
     jid: "{{ __load.ansible_job_id }}"
   register: __asked
   until: __asked is finished
   retries: 60
-  delay: 2
-  failed_when: __asked is failed or __asked.stdout is not search(' 0 failed')
+  delay: 1
 
 - name: Issue a certificate of 90 days again
   ansible.builtin.include_tasks: ../../shared/type.yml
