@@ -24,6 +24,12 @@ def described() -> str:
     return f"{datetime.now(UTC):%Y-%m-%d}, {os.cpu_count()} cores, {memory:.0f} GiB of memory, load averages {loads}"
 
 
+def busy_seconds() -> float:
+    """Return the time that all processors have worked since the machine started, containers included."""
+    user, nice, system, _idle, _iowait, irq, softirq = map(int, Path("/proc/stat").read_text().split()[1:8])  # proc_stat(5)
+    return (user + nice + system + irq + softirq) / os.sysconf("SC_CLK_TCK")
+
+
 def ending_with_us(argv: Sequence[str]) -> list[str]:
     """Wrap a command so that the kernel ends it when this process ends for any reason."""
     return [str(shutil.which("setpriv") or sys.exit("setpriv (util-linux) is not on this machine")), "--pdeathsig", "KILL", "--", *argv]
