@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Errors as the protocols have them: a client must understand them as it would understand AWS's own."""
+"""Error responses in each protocol's format, so that clients parse them like AWS's own."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Answer:
 
 
 def error(route: Route, status: int, code: str, message: str) -> Answer:
-    """``code`` as a client finds it in Error.Code."""
+    """Build an error response. Clients find ``code`` in Error.Code."""
     headers = {"x-amzn-RequestId": REQUEST_ID, "x-amzn-ErrorType": code}
     if route.protocol in ("json", "rest-json"):
         kind = "application/x-amz-json-1.1" if route.protocol == "json" else "application/json"
@@ -38,7 +38,7 @@ def error(route: Route, status: int, code: str, message: str) -> Answer:
 
 
 def modelled(route: Route, *wanted: str) -> tuple[str, int] | None:
-    """Code and status of the operation's first error whose code has one of these words in it, in their order."""
+    """Return the code and status of the operation's first error whose code contains a word of ``wanted``. Earlier words win."""
     shapes = route.operation.error_shapes if route.operation else []
     errors = [(shape.metadata.get("error", {}), shape.name) for shape in shapes]
     codes = [(str(error.get("code", name)), int(error.get("httpStatusCode", 400))) for error, name in errors]
@@ -54,7 +54,7 @@ def invalid(route: Route, message: str) -> Answer:
 
 
 def not_implemented(route: Route, message: str) -> Answer:
-    """501: botocore does not try it again, and nobody takes it for an absence."""
+    """Return a 501: botocore does not retry it, and no client mistakes it for a missing resource."""
     return error(route, 501, "NotImplemented", message)
 
 
@@ -73,7 +73,7 @@ def failed(route: Route, status: int = 500) -> Answer:
 
 
 def absent(route: Route, code: str = "") -> Answer:
-    """NotFound as the operation has it; EC2 models no errors: its codes must be given."""
+    """Return the operation's NotFound error. EC2 models no errors, so pass ``code`` for it."""
     found = None if code else modelled(route, "NotFound", "NoSuch")
     code, status = found or (code or "ResourceNotFoundException", 400 if route.protocol == "ec2" else 404)
     return error(route, status, code, "It does not exist (yet).")
@@ -98,6 +98,6 @@ def unsigned(route: Route) -> Answer:
 
 
 def elsewhere(route: Route) -> Answer:
-    """A region that does not exist; where the address is not looked up by name, the signature is what AWS stumbles over."""
+    """Return the error for a region that does not exist. If the endpoint is not looked up by name, AWS rejects the signature."""
     code = "InvalidSignatureException" if "json" in route.protocol else "AuthFailure" if route.protocol == "ec2" else "SignatureDoesNotMatch"
     return error(route, 400 if route.protocol == "json" else 403, code, f"Credential should be scoped to a valid region. {route.region} is none.")

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The WSGI application: finds out what a request is, holds it against the model, has it answered, and holds the answer against the model too."""
+"""The WSGI application: identify a request, check it against the model, pass it to a backend, and check the answer too."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ ACCOUNT_ID = DEFAULT_ACCOUNT_ID
 
 @dataclass(frozen=True)
 class Violation:
-    """Against the service model. ``side``: request, answer, or unimplemented; ``member`` may be empty."""
+    """A violation of the service model. ``side``: request, answer, or unimplemented; ``member`` may be empty."""
 
     side: str
     service: str
@@ -53,14 +53,14 @@ class Violation:
 
 class _Moto(DomainDispatcherApplication):
     def get_backend_for_host(self, host: str | None) -> Any:
-        """moto would print that it does not know the service, and fail."""
+        """Raise NotImplementedError for an unknown service. moto would print a message and fail."""
         if host is not None and host not in list_of_moto_modules() and not any(pattern.match(f"http://{host}") for _, pattern in self.backend_url_patterns):
             raise NotImplementedError(host)
         return super().get_backend_for_host(host)
 
 
 class Simulator:
-    """A simulated AWS. ``regions``: others are refused. ``faults`` go off in their order; ``tolerated`` counts known deviations of moto's."""
+    """A simulated AWS. It refuses regions outside ``regions``. ``faults`` fire in their order; ``tolerated`` counts moto's known deviations."""
 
     def __init__(
         self,
@@ -79,10 +79,10 @@ class Simulator:
         self.repeats = Repeats()
         region.install()
         self._moto = _Moto(create_backend_app)
-        self.lock = threading.RLock()  # one request at a time; who looks at what backends keep holds it, too
+        self.lock = threading.RLock()  # one request at a time; also hold it to read a backend's state
 
     def reset(self) -> None:
-        """Empty, as at the beginning; the faults go too."""
+        """Clear all state, including the faults."""
         with self.lock:
             quick.forget()
             reset_model_data()
@@ -98,7 +98,7 @@ class Simulator:
     def __call__(self, environ: dict[str, Any], start_response: Any) -> Iterable[bytes]:
         read_body(environ)
         request = BackendRequest(environ)
-        request.get_data()  # kept: who asks for the form first would find nothing
+        request.get_data()  # cache the body: parsing the form first would consume it
         if request.path.startswith(control.PREFIX):
             with self.lock:
                 return control.answer(self, request)(environ, start_response)
@@ -110,11 +110,11 @@ class Simulator:
             self._note(found, request, parameters, answer, code, source, time.monotonic() - begun)
         if answer is None:
             raise ConnectionAbortedError("a fault on demand")
-        # In a list, or the length that HEAD answers would be that of no body.
+        # Pass the body in a list; otherwise the answer to HEAD would report the length of an empty body.
         return Response([answer.body], answer.status, answer.headers)(environ, start_response)
 
     def _answered(self, found: Route, request: BackendRequest, parameters: dict[str, Any], findings: list[Finding]) -> tuple[Answer | None, str, str]:
-        """The answer (None: none at all), its error's code, and who gave it. The order is that of AWS: who asks, how often, what."""
+        """Return the answer (None: drop the connection), its error code and its source. Check in AWS's order: caller, rate, parameters."""
         refusal = self._refused(found)
         fault = None if refusal else faults.due(self.faults, found, parameters)
         if findings:
@@ -184,15 +184,15 @@ class Simulator:
         return Answer(response.status_code, dict(response.headers), response.get_data())
 
     def _for_backends(self, account: str, request: BackendRequest) -> dict[str, Any]:
-        """The request from its beginning, and whose it is."""
+        """Return the request's WSGI environment with a rewound body and the caller's account."""
         return {**request.environ, "wsgi.input": io.BytesIO(request.get_data()), "HTTP_X_MOTO_ACCOUNT_ID": account}
 
     def _account(self, found: Route) -> str:
-        """Keys that were made in another account (an assumed role's) are of that one; all others are of this one."""
+        """Return the caller's account: the account that created the access key (such as an assumed role's), else the simulator's own."""
         accounts = ((account_id, backend) for account_id, account in iam_backends.items() for backend in account.values())
         return next((account_id for account_id, backend in accounts if found.access_key in backend.access_keys), self.world.account_id)
 
-    # -- what is noted
+    # -- recording
 
     def _wrong(self, found: Route, findings: list[Finding]) -> tuple[Answer, str]:
         self._violate("answer", found, findings)
@@ -238,7 +238,7 @@ def _raised(error: Exception) -> str:
 
 
 def read_body(environ: dict[str, Any]) -> None:
-    """Whole, so that everybody can read it from its beginning."""
+    """Buffer the whole body, so that every handler can read it from the start."""
     stream = environ["wsgi.input"]
     length = environ.get("CONTENT_LENGTH")
     body = stream.read(int(length)) if length else stream.read() if environ.get("wsgi.input_terminated") else b""

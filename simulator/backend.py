@@ -34,14 +34,14 @@ class World:
 
 
 class Backend(BaseResponse):
-    """A service of our own: a method per operation, named in snake_case, that returns ``ActionResult(members of the output shape)``.
+    """The base of our own backends: a method per operation, named in snake_case, that returns ``ActionResult(members of the output shape)``.
 
-    ``self._get_param(member)`` gives a parameter, ``self.region`` and ``self.current_account`` say where; errors are moto's ServiceException with
-    the code that the service model has. To mend a service of moto's, derive from both: ``class Kms(Backend, KmsResponse)``.
+    ``self._get_param(member)`` returns a parameter; ``self.region`` and ``self.current_account`` identify the caller's region and account. For an error, raise
+    moto's ServiceException with a code of the service model. To correct one of moto's services, derive from both: ``class Kms(Backend, KmsResponse)``.
     """
 
     world: World
-    knows_repeats = False  # whether it sees itself to calls that are made again with their token
+    knows_repeats = False  # whether the backend itself handles calls that repeat an idempotency token
 
     @property
     def clock(self) -> Clock:

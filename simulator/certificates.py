@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Certificates with their keys: an authority, and servers that it signs for (RFC 5280; ECDSA P-256)."""
+"""Certificates with their keys: a certificate authority, and the server certificates that it signs (RFC 5280; ECDSA P-256)."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ class Pair:
 
     @property
     def pem(self) -> bytes:
-        """The certificate alone."""
+        """The certificate in PEM, without the key."""
         return self.certificate.public_bytes(serialization.Encoding.PEM)
 
     def is_due(self, now: datetime) -> bool:
-        """Whether a third of its time is left, or less."""
+        """Return whether at most a third of the certificate's lifetime is left."""
         begins, ends = self.certificate.not_valid_before_utc, self.certificate.not_valid_after_utc
         return ends - now <= (ends - begins) / 3
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The time that backends have: what AWS needs minutes for is done when this clock says so, not when minutes have passed."""
+"""The clocks of the backends. An operation that takes minutes on AWS finishes by this clock, not by real time."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Protocol
 
 
 class Clock(Protocol):
-    """``now()``: aware, in UTC. ``factor``: how many times as fast as real time it is."""
+    """A clock. ``now()`` is timezone-aware, in UTC. ``factor``: its speed as a multiple of real time."""
 
     factor: float
 
@@ -18,7 +18,7 @@ class Clock(Protocol):
 
 
 class ManualClock:
-    """Stands still until it is moved; give ``sleep`` to whatever waits, and waiting moves it. ``slept``: the seconds of each sleep."""
+    """A clock that moves only on request. Pass ``sleep`` to code that waits, so that waiting advances it. ``slept``: the seconds of each sleep."""
 
     factor = 1.0
 
@@ -30,7 +30,7 @@ class ManualClock:
         return self._now
 
     def monotonic(self) -> float:
-        """Seconds, as time.monotonic counts them."""
+        """Return the time in seconds, as a substitute for time.monotonic."""
         return self._now.timestamp()
 
     def advance(self, seconds: float) -> None:
@@ -42,7 +42,7 @@ class ManualClock:
 
 
 class ScaledClock:
-    """Real time from ``start`` on, ``factor`` times as fast: for a simulator in a process of its own."""
+    """A clock that runs from ``start`` at ``factor`` times real speed, for a simulator in its own process."""
 
     def __init__(self, factor: float = 1.0, start: datetime | None = None) -> None:
         self.factor = factor

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults on demand: what goes wrong, with which operations, and how often."""
+"""Injected faults: the kind of failure, the operations that it hits, and how often."""
 
 from __future__ import annotations
 
@@ -14,18 +14,20 @@ from simulator.answers import Answer
 from simulator.eks.faults import LATER
 from simulator.routing import Route
 
-# dropped and lost: the connection ends, before or after AWS has done what was asked.
+# dropped and lost: the connection ends before (dropped) or after (lost) AWS has carried out the call.
 KINDS = ("throttled", "failed", "error", "absent", "expired", "unrecognized", "dropped", "lost", "fails_later")
 
 
 @dataclass
 class Fault:
-    """``kind``: throttled, failed (5xx), error (``code``, ``status``), absent (not found), expired, unrecognized (credentials), dropped, lost,
-    fails_later (it is accepted, and what it began ends with ``code`` and ``message``: an add-on DEGRADED, a cluster FAILED, an update Failed).
+    """A fault to inject.
 
-    ``service``, ``operation``: patterns ("eks", "Describe*"). ``where``: parameters that a call must have. ``times``: None is always.
-    ``after``: a pattern; the fault waits until such an operation of the same service has succeeded. So ``Fault("absent", "eks", "DescribeCluster",
-    times=3, after="CreateCluster")`` is a cluster that three reads don't see.
+    ``kind``: throttled, failed (5xx), error (``code``, ``status``), absent (not found), expired, unrecognized (credentials), dropped, lost, or fails_later.
+    With fails_later the call is accepted, and its work ends with ``code`` and ``message``: an add-on DEGRADED, a cluster FAILED, an update Failed.
+
+    ``service``, ``operation``: patterns ("eks", "Describe*"). ``where``: parameters that a call must have. ``times``: None means always. ``after``: a pattern;
+    the fault waits until such an operation of the same service has succeeded. So ``Fault("absent", "eks", "DescribeCluster", times=3, after="CreateCluster")``
+    hides a new cluster from three reads.
     """
 
     kind: str
@@ -48,7 +50,7 @@ class Fault:
 
     @property
     def is_served(self) -> bool:
-        """Whether the call does what it was asked for all the same."""
+        """Whether the call is carried out despite the fault."""
         return self.kind in ("lost", "fails_later")
 
     def fits(self, route: Route, parameters: Mapping[str, Any]) -> bool:
@@ -56,7 +58,7 @@ class Fault:
         return named and self.times != 0 and not self.after and all(parameters.get(key) == value for key, value in self.where.items())
 
     def answer(self, route: Route) -> Answer | None:
-        """None: the connection ends."""
+        """Return the fault's answer, or None to drop the connection."""
         match self.kind:
             case "throttled":
                 return answers.throttled(route)
@@ -74,7 +76,7 @@ class Fault:
 
 
 def read(documents: Any) -> list[Fault]:
-    """A list of objects with a fault's fields, as JSON has them; ValueError says which one is wrong."""
+    """Read faults from a JSON list of objects with a fault's fields. Raises ValueError, which describes the invalid fault."""
     known = {each.name for each in fields(Fault)}
     if not isinstance(documents, list) or not all(isinstance(each, dict) for each in documents):
         raise ValueError("faults are a list of objects")
@@ -85,7 +87,7 @@ def read(documents: Any) -> list[Fault]:
 
 
 def due(faults: Iterable[Fault], route: Route, parameters: Mapping[str, Any]) -> Fault | None:
-    """The first that fits, counted as used."""
+    """Return the first matching fault, and count one use of it."""
     found = next((fault for fault in faults if fault.fits(route, parameters)), None)
     if found and found.times is not None:
         found.times -= 1
@@ -93,7 +95,7 @@ def due(faults: Iterable[Fault], route: Route, parameters: Mapping[str, Any]) ->
 
 
 def succeeded(faults: Iterable[Fault], route: Route) -> None:
-    """Faults that waited for this operation wait no longer."""
+    """Arm the faults that waited for this operation to succeed."""
     for fault in faults:
         if fault.after and fnmatchcase(route.service, fault.service) and fnmatchcase(route.name, fault.after):
             fault.after = ""

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Files that others read while they are written."""
+"""Write files atomically, because others may read them at any time."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 
 
 def write(path: Path, content: bytes | str, mode: int = 0o600) -> None:
-    """Put the content in place by one rename, so that nobody reads half of it, or any of it before ``mode`` holds."""
+    """Replace the file with a single rename, so that no reader sees partial content, or any content before ``mode`` applies."""
     with tempfile.NamedTemporaryFile(dir=path.parent, prefix=f".{path.name}-", delete=False) as fresh:
         try:
             fresh.write(content.encode() if isinstance(content, str) else content)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Requests and answers against the operation's model: what was asked, and everything that is not as the model has it."""
+"""Parse requests and answers by the operation's model, and report every violation of it."""
 
 from __future__ import annotations
 
@@ -151,7 +151,7 @@ def _answer_findings(route: Route, shape: StructureShape, parsed: dict[str, Any]
         yield from _unknown_in_xml(body, shape, shape.serialization.get("resultWrapper", ""))
 
 
-# Codes that any service may answer, beside those that its model has: the common errors of the API references, and what signatures lead to.
+# Error codes that any service may return besides those of its model: the common errors of the API references, and signature errors.
 COMMON = {
     "AccessDenied",
     "AccessDeniedException",
@@ -183,7 +183,7 @@ def _error_findings(route: Route, status: int, parsed: dict[str, Any], body: byt
     if not code or body.lstrip()[:9].lower() == b"<!doctype":
         return code, [("", f"has status {status} and no error")]
     modelled = {shape.metadata.get("error", {}).get("code", shape.name) for shape in route.operation.service_model.error_shapes}
-    # EC2 and S3 model none or few of theirs.
+    # The models of EC2 and S3 list few or none of their errors.
     if route.service not in ("ec2", "s3") and modelled and code not in modelled | COMMON:
         return code, [("Error.Code", "is no error of this service")]
     return code, []
@@ -206,7 +206,7 @@ def _by_place(shape: StructureShape) -> tuple[frozenset[str], frozenset[str]]:
 
 
 def _unknown_in_xml(body: bytes, shape: StructureShape, wrapper: str) -> Iterator[Finding]:
-    """Elements that the shape has no member for."""
+    """Find XML elements that the shape has no member for."""
     payload = shape.serialization.get("payload")
     if not body.strip() or (payload and shape.members[payload].type_name in _RAW):
         return
@@ -239,7 +239,7 @@ def _unknown_elements(node: ElementTree.Element, shape: Shape, where: str) -> It
 
 
 def _unknown_below(node: ElementTree.Element, member: Shape, where: str) -> Iterator[Finding]:
-    """A flattened list has no element of its own: each of its items stands where it would."""
+    """Find unknown elements in a member. A flattened list has no element of its own: its items appear in its place."""
     if isinstance(member, ListShape) and member.serialization.get("flattened"):
         yield from _unknown_elements(node, member.member, f"{where}[]")
     elif not (isinstance(member, MapShape) and member.serialization.get("flattened")):

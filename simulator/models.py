@@ -14,8 +14,8 @@ from moto.core.routing import ServiceOperationRouter
 
 _SESSION = botocore.session.get_session()
 
-# Services by the name that they are signed with, where that is not their name in botocore or where several share it. Reading it out of all four
-# hundred models would take seconds; a test compares it with those models that it names.
+# Services by signing name, where that differs from their name in botocore or several share it. Reading this from all four hundred
+# models would take seconds; a test compares the table with the models that it names.
 _SIGNED: Mapping[str, tuple[str, ...]] = MappingProxyType(
     {
         "elasticfilesystem": ("efs",),
@@ -37,7 +37,7 @@ GLOBAL = "us-east-1"
 
 @cache
 def service_model(service: str) -> ServiceModel:
-    """``service``: its name in botocore, as boto3.client() takes it."""
+    """Load a service's model. ``service``: its name in botocore, as boto3.client() takes it."""
     return ServiceModel(_SESSION.get_component("data_loader").load_service_model(service, "service-2"), service)
 
 

@@ -14,13 +14,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-TIMED_OUT = 124  # as timeout(1) ends
+TIMED_OUT = 124  # the exit status of timeout(1)
 _CALLBACK = Path(__file__).parent / "rehearsal/callback"
 
 
 @dataclass(frozen=True)
 class Ran:
-    """A playbook's run. ``tasks`` and ``totals``: as callback/rehearsal.py writes them; empty if it did not come so far."""
+    """A playbook's run. ``tasks`` and ``totals``: as callback/rehearsal.py writes them; empty if the run ended before that."""
 
     playbook: str
     status: int
@@ -30,7 +30,7 @@ class Ran:
 
 
 def run(checkout: Path, playbook: str, arguments: Sequence[str], environment: Mapping[str, str], notes: Path, seconds: float | None = None) -> Ran:
-    """``notes``: a file for the tasks. After ``seconds``, the run is interrupted."""
+    """Run a playbook and record its tasks in the file ``notes``. Interrupt the run after ``seconds``."""
     noting = {
         "ANSIBLE_CALLBACK_PLUGINS": str(_CALLBACK),
         "ANSIBLE_CALLBACKS_ENABLED": "rehearsal,slipway.platform.preload,slipway.platform.report,slipway.platform.exit_status",
@@ -45,7 +45,7 @@ def run(checkout: Path, playbook: str, arguments: Sequence[str], environment: Ma
 
 
 def ansible(checkout: Path, argv: Sequence[str], environment: Mapping[str, str], seconds: float | None = None, **more: Any) -> int:
-    """Wait for the end also after an interrupt from the keyboard, which reaches the playbook too, so that it can end what it began."""
+    """Run ansible-playbook and return its exit status. After Ctrl-C, which the playbook receives too, wait for it to clean up."""
     program = [str(Path(sys.executable).with_name("ansible-playbook")), *argv]
     with subprocess.Popen(program, cwd=checkout, env=dict(environment), **more) as started:
         try:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""moto, begun a hundred times a minute: what it does anew each time and need not."""
+"""Speed up moto, which is reset a hundred times a minute, by skipping work that it repeats needlessly."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _motos_visit = models.mark_account_as_visited
 
 
 def forget() -> None:
-    """Drop every backend. moto's own reset makes each one anew before it drops it."""
+    """Drop every backend. moto's own reset would recreate each one before dropping it."""
     with backend_lock:
         for service in BackendDict._instances:  # type: ignore[misc]
             for account in service.values():
@@ -37,12 +37,12 @@ def _policies(account_id: str, region: str) -> list[Any]:
 
 
 def _aws_policies(backend: IAMBackend) -> list[Any]:
-    """AWS's own fifteen hundred: moto would read them after every reset."""
+    """Return copies of AWS's 1,500 managed policies from a cache. moto would read them again after every reset."""
     return [copy(policy) for policy in _policies(backend.account_id, backend.region_name)]
 
 
 def _visit(account_id: str, access_key: str, service: str, region: str) -> None:
-    """moto notes the use of a key in every call, and creates the account's IAM for that. An account without one has no keys."""
+    """Record the use of a key only if the account has an IAM backend; without one it has no keys. moto would create the backend in any call."""
     if dict.get(models.iam_backends, account_id):
         _motos_visit(account_id, access_key, service, region)
 

@@ -29,7 +29,7 @@ _NAMES = re.compile(r"(name|identifier|id|arn)$", re.IGNORECASE)
 
 @dataclass(frozen=True)
 class Call:
-    """``source``: who answered (moto, own, fault, simulator). ``error``: its code. ``resource``: what the operation is about, by name if it has one."""
+    """A recorded call. ``source``: the origin of the answer (moto, own, fault, simulator). ``error``: the error code. ``resource``: see resource_of."""
 
     at: str
     service: str
@@ -47,12 +47,12 @@ class Call:
 
 
 def is_write(operation: str, parameters: dict[str, Any]) -> bool:
-    """A dry run is none."""
+    """Return whether the call is a write. A dry run is not."""
     return not _READ.match(operation) and not parameters.get("DryRun")
 
 
 def resource_of(operation: OperationModel, parameters: dict[str, Any]) -> str:
-    """The operation's noun and the first parameter that reads as a name: "Cluster orders"; without any, the noun."""
+    """Return the operation's noun and the first parameter that looks like a name, such as "Cluster orders". Without a name, return the noun."""
     noun = re.sub(r"^[A-Z][a-z]+", "", operation.name) or operation.name
     shape = operation.input_shape
     required = shape.required_members if shape else []
@@ -62,7 +62,7 @@ def resource_of(operation: OperationModel, parameters: dict[str, Any]) -> str:
 
 
 def masked(value: Any, shape: Shape | None, name: str = "") -> Any:
-    """JSON with a mask in place of everything that the model calls sensitive or whose name says that it is secret."""
+    """Return the value as JSON data. Mask every member that the model marks as sensitive or whose name suggests a secret."""
     if shape is not None and shape.metadata.get("sensitive"):
         return MASK
     if isinstance(value, dict):
@@ -93,12 +93,12 @@ class Record:
 
 
 def counts(calls: Iterable[Call]) -> Counter[str]:
-    """Calls by "service Operation"."""
+    """Count the calls by "service Operation"."""
     return Counter(f"{call.service} {call.operation}" for call in calls)
 
 
 def writes(calls: Iterable[Call]) -> dict[str, list[str]]:
-    """Operations that write, by "service Noun name"; also those that AWS then refused, but none that a fault kept from it."""
+    """Group the write operations by "service Noun name". Include calls that a backend refused, but not those that a fault blocked."""
     found: dict[str, list[str]] = {}
     for call in calls:
         if call.write and call.source in ("moto", "own"):

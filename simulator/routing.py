@@ -58,7 +58,7 @@ def _as(service: str, region: str, key: str, request: Request) -> Route:
         protocol = determine_request_protocol(model, request.content_type)
     except NotImplementedError:
         protocol = str(model.protocol)
-    # The version tells apart what has one name and one address: load balancers of two generations.
+    # The API version distinguishes services with the same name and address: the two generations of load balancers.
     if request.values.get("Version", model.api_version) != model.api_version:
         return Route(service, region, key, None, protocol)
     if protocol == "query" and "ec2" in model.metadata.get("protocols", ()):
@@ -67,7 +67,7 @@ def _as(service: str, region: str, key: str, request: Request) -> Route:
         operation, labels = models.router(service).match(request)
     except (HTTPException, NotImplementedError):
         return Route(service, region, key, None, protocol)
-    # moto takes a slash in the last label of every address; clients encode it, unless the model says that it may stand there.
+    # moto accepts a slash in the last label of any path. Clients encode it, unless the model allows a slash there.
     template = operation.http_trait.path
     if protocol == "rest-json" and "+}" not in template and request.raw_path.strip("/").count("/") != template.strip("/").count("/"):
         return Route(service, region, key, None, protocol)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Is a value what a shape of botocore's models says? Answers name places and what is wrong there, never the value: it may be a secret."""
+"""Check values against the shapes of botocore's models. Findings name the place and the problem, never the value, which may be a secret."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from typing import Any
 
 from moto.core.model import ListShape, MapShape, Shape, StringShape, StructureShape
 
-Finding = tuple[str, str]  # where (a.b[].c), and what is wrong
+Finding = tuple[str, str]  # the place (a.b[].c) and the problem
 
 _NUMBER = (int, float)
 _PARSED: Mapping[str, tuple[type[Any], ...]] = MappingProxyType(
@@ -32,16 +32,16 @@ _PARSED: Mapping[str, tuple[type[Any], ...]] = MappingProxyType(
 )
 # JSON has numbers or strings for times, base64 for bytes.
 _JSON: Mapping[str, tuple[type[Any], ...]] = MappingProxyType({**_PARSED, "timestamp": (int, float, str), "blob": (str,)})
-# Properties of Unicode that Python's expressions don't know, as near as those come; only inside of [...].
+# Approximations of the Unicode properties that Python's re lacks; valid only inside [...].
 _PROPERTIES = {r"\p{L}": r"\w", r"\p{N}": r"\w", r"\p{Z}": r"\s", r"\p{Zs}": r"\s", r"\p{M}": "", r"\p{P}": r"!-/:-@\[-`{-~", r"\p{S}": r"$+<=>^|~"}
-_LONGEST = 2000  # beyond it some patterns would be tried for minutes
+_LONGEST = 2000  # on longer strings, some patterns would take minutes
 
 
 @dataclass(frozen=True)
 class Rules:
-    """``json``: as it stands on the wire, else as parsed. ``complete``: patterns and lengths too, and null is not the same as absent.
+    """Options of a check. ``json``: the value is in wire format, not parsed. ``complete``: also check patterns and lengths, and tell null from absent.
 
-    ``only``: of the outermost structure no other members are looked at; None is all.
+    ``only``: the members of the outermost structure to check; None means all.
     """
 
     json: bool
@@ -50,7 +50,7 @@ class Rules:
 
 
 def check(value: Any, shape: Shape, rules: Rules, where: str = "") -> Iterator[Finding]:
-    """Everything in ``value`` that ``shape`` does not allow."""
+    """Yield each violation of ``shape`` in ``value``."""
     if getattr(shape, "is_document_type", False):
         return
     wanted: tuple[type[Any], ...] = (_JSON if rules.json else _PARSED)[shape.type_name]
@@ -83,7 +83,7 @@ def _structure(value: dict[str, Any], shape: StructureShape, rules: Rules, where
     for key, each in present.items():
         if key in names:
             yield from check(each, names[key], rules, dot + key)
-        elif key != "__type":  # a union's, by the protocol
+        elif key != "__type":  # the protocol adds this key to unions
             yield dot + key, "is not in the model"
     if rules.complete and getattr(shape, "is_tagged_union", False) and len(present) != 1:
         yield where, "is a union: it has exactly one member"
@@ -106,7 +106,7 @@ def _limits(value: Any, shape: Shape, where: str) -> Iterator[Finding]:
 
 @cache
 def _compiled(pattern: str) -> re.Pattern[str] | None:
-    """The models' patterns hold for the whole value, anchored or not. None: not for Python."""
+    """Compile a model's pattern; None if Python can't. Patterns apply to the whole value, anchored or not."""
     for name, near in _PROPERTIES.items():
         pattern = pattern.replace(name, near)
     try:

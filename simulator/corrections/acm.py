@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ACM: a certificate is issued when its records are in Route 53, and an imported one is answered as it was imported.
+"""ACM: issue a certificate once its validation records are in Route 53, and return an imported certificate unchanged.
 
-Source: ACM User Guide, "DNS validation" (moto issues after some seconds, whatever is in the DNS) and "Reimport a certificate" (moto makes another one,
-without tags, that nothing uses).
+Source: ACM User Guide, "DNS validation" (moto issues after some seconds, regardless of DNS) and "Reimport a certificate" (moto creates a new certificate,
+without tags or users).
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _NOT_YET = ("IssuedAt", "Issuer", "NotAfter", "NotBefore", "Serial", "Subject")
 
 @dataclass
 class Validations:
-    """By ARN: since when all records of a certificate have been there."""
+    """The time since which all validation records of a certificate have existed, by ARN."""
 
     since: dict[str, datetime] = field(default_factory=dict)
 
@@ -67,8 +67,9 @@ class Acm(Backend, AWSCertificateManagerResponse):
         return result
 
     def get_certificate(self) -> ActionResult:
-        """moto adds Amazon's root to what was imported, so that what compares imports again and again. Without a chain AWS answers the certificate
-        in its place.
+        """Return an imported chain unchanged. Without a chain, AWS returns the certificate in its place.
+
+        moto adds Amazon's root, so a client that compares chains would import again on every run.
         """
         bundle = self.acm_backend.get_certificate(self._get_param("CertificateArn"))
         certificate, chain = bundle.cert.decode(), bundle.chain.decode()

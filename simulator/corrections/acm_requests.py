@@ -1,7 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ACM: what was requested is what is shown, records take some seconds to be known, a request can fail, and what is in use stays, and is
-renewed if ACM issued it.
+"""ACM's certificate requests.
+
+A description shows the requested values. Validation records appear after some seconds, and a request can fail. A certificate in use can't be deleted, and is
+eligible for renewal if ACM issued it.
 
 Follows the ACM API reference: RequestCertificate, DescribeCertificate, ListCertificates, UpdateCertificateOptions, DeleteCertificate.
 """
@@ -19,12 +21,12 @@ from moto.core.responses import ActionResult, EmptyResult
 from simulator.corrections.acm import Acm
 
 KNOWN = timedelta(seconds=5)
-"""How long it takes ACM to make up the records of a validation."""
+"""The time that ACM needs to generate the validation records."""
 
 
 @dataclass
 class Requests:
-    """By ARN: when, and for which kind of key. ``failures``: by domain the FailureReason of each request from now on."""
+    """``asked``: the time and key algorithm of each request, by ARN. ``failures``: the FailureReason of all future requests, by domain."""
 
     asked: dict[str, tuple[datetime, str]] = field(default_factory=dict)
     failures: dict[str, str] = field(default_factory=dict)
@@ -84,5 +86,5 @@ class AcmRequests(Acm):
 
 
 def _eligibility(certificate: Mapping[str, Any], in_use: bool) -> str:
-    """ACM User Guide, "Managed certificate renewal"."""
+    """Return the certificate's RenewalEligibility (ACM User Guide, "Managed certificate renewal")."""
     return "ELIGIBLE" if certificate["Type"] == "AMAZON_ISSUED" and in_use else "INELIGIBLE"

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ECR: tokens that are valid."""
+"""ECR: valid authorization tokens."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ LIFETIME = timedelta(hours=12)
 
 @dataclass(frozen=True)
 class Token:
-    """``caller``: the ARN of who got it; ``identity``: that of the user or role."""
+    """An authorization token. ``caller``: the ARN of the caller that got it; ``identity``: the ARN of the caller's user or role."""
 
     until: datetime
     caller: str
@@ -30,18 +30,18 @@ class Token:
 
 @dataclass
 class Tokens:
-    """Of one region, by the SHA-256 of each. A token is good for every registry of the region that its owner may use."""
+    """The tokens of a region, by their SHA-256. A token is valid for every registry of the region that its owner may use."""
 
     known: dict[str, Token] = field(default_factory=dict)
 
     def find(self, token: str) -> Token | None:
-        """None: nobody was given it."""
+        """Look up a token; None if it was never issued."""
         return self.known.get(sha256(token.encode()).hexdigest())
 
 
 class Ecr(Backend, ECRResponse):
     def get_authorization_token(self) -> ActionResult:
-        """For twelve hours, as AWS's; moto's have expired in 2015."""
+        """Issue a token that is valid for twelve hours, as on AWS. moto's tokens expired in 2015."""
         token, until = secrets.token_urlsafe(96), self.clock.now() + LIFETIME
         who = self.current_account, self.access_key, self.partition
         given = Token(until, access_keys.caller(*who), access_keys.identity(*who))

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ECR: pull-through cache rules, which moto has none of (API reference, CreatePullThroughCacheRule and its kin). Nothing is pulled through them."""
+"""ECR: pull-through cache rules, which moto lacks (API reference, CreatePullThroughCacheRule and related operations). They pull nothing."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""KMS: keys that are named by their ARN, what a public key is for, and digests that are signed as they are."""
+"""KMS: accept ARNs as key ids, report a public key's usage, and sign digests unchanged."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from simulator.backend import Backend
 
 class Kms(Backend, KmsResponse):
     def schedule_key_deletion(self) -> str:
-        """moto has an exception for an ARN; AWS takes it, answers with it, and says what it did."""
+        """Accept an ARN, and answer with the ARN and the key's new state, as AWS does. moto raises an exception for an ARN."""
         key = self.kms_backend.describe_key(self._get_param("KeyId"))
         days = self._get_param("PendingWindowInDays", 30)
         deletion = self.kms_backend.schedule_key_deletion(key.id, days)
@@ -36,14 +36,14 @@ class Kms(Backend, KmsResponse):
         return "{}"
 
     def get_public_key(self) -> str:
-        """moto leaves KeySpec out, and lists the algorithms of every use."""
+        """Add KeySpec, and list only the algorithms of the key's usage. moto omits KeySpec and lists all algorithms."""
         key = self.kms_backend.describe_key(self._get_param("KeyId"))
         answer = json.loads(super().get_public_key())
         del answer["EncryptionAlgorithms" if key.key_usage == "SIGN_VERIFY" else "SigningAlgorithms"]
         return json.dumps({**answer, "KeyId": key.arn, "KeySpec": key.key_spec})
 
     def sign(self) -> str:
-        """moto hashes a digest once more. Source: KMS API reference, Sign, MessageType."""
+        """Sign a digest unchanged; moto would hash it again. Source: KMS API reference, Sign, MessageType."""
         key = self.kms_backend.describe_key(self._get_param("KeyId"))
         private = getattr(key.private_key, "private_key", None)
         if self._get_param("MessageType") != "DIGEST" or not isinstance(private, ec.EllipticCurvePrivateKey):

@@ -1,6 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Elastic Load Balancing: with a load balancer go its listeners (API reference, DeleteLoadBalancer), and what they used is free; moto forgets both."""
+"""Elastic Load Balancing: deleting a load balancer deletes its listeners and releases their certificates. moto does neither.
+
+Source: API reference, DeleteLoadBalancer.
+"""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ from simulator.backend import Backend
 
 @dataclass
 class Classes:
-    """By the name of the group."""
+    """The class of each log group, by name."""
 
     of: dict[str, str] = field(default_factory=dict)
 

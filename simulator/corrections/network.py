@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Networks with time and dependencies in them: NAT gateways are made and deleted while the clock goes on, and nothing is deleted that holds another.
+"""VPC networks with delays and dependencies: NAT gateways take time to create and delete, and a resource with dependents can't be deleted.
 
-Follows the EC2 API reference (CreateNatGateway, DeleteNatGateway, DetachInternetGateway, ReleaseAddress, DeleteSecurityGroup, DeleteSubnet, DeleteVpc)
-and of the Amazon VPC User Guide "NAT gateway basics", "Troubleshoot NAT gateways", "Default security groups" and "Delete your VPC".
+Follows the EC2 API reference (CreateNatGateway, DeleteNatGateway, DetachInternetGateway, ReleaseAddress, DeleteSecurityGroup, DeleteSubnet, DeleteVpc) and the
+Amazon VPC User Guide ("NAT gateway basics", "Troubleshoot NAT gateways", "Default security groups", "Delete your VPC").
 """
 
 from __future__ import annotations
@@ -24,8 +24,10 @@ CREATING, DELETING = timedelta(seconds=100), timedelta(seconds=60)
 
 @dataclass
 class Networks:
-    """``changes``: until when a NAT gateway is pending or deleting; ``failures``: AWS's words for gateways that will not be made, in turn; ``doomed``: why
-    one that is pending will not be made.
+    """The state of NAT gateways.
+
+    ``changes``: the time until which each gateway is pending or deleting. ``failures``: AWS's failure messages for the next gateways, in order. ``doomed``: the
+    failure message of each pending gateway that will fail.
     """
 
     changes: dict[str, datetime] = field(default_factory=dict)
@@ -35,7 +37,7 @@ class Networks:
 
 class Network(Backend, EC2Response):
     def create_vpc(self) -> ActionResult:
-        """A VPC's own group lets its members reach each other."""
+        """Create a VPC whose default security group lets its members reach each other."""
         answer: Any = super().create_vpc()
         vpc = answer.result["Vpc"]
         group = self.ec2_backend.get_security_group_from_name("default", vpc.id)
@@ -50,7 +52,7 @@ class Network(Backend, EC2Response):
         return self._redescribe("egress_rules")
 
     def _redescribe(self, side: str) -> ActionResult:
-        """moto does not find a rule whose source is a group and whose description is another, and says nothing."""
+        """Update the descriptions of rules. moto silently misses a rule whose source is a group and whose description differs."""
         for asked in self._process_rules_from_querystring():
             group = self.ec2_backend.get_security_group_by_name_or_id(asked["group_name_or_id"], None)
             for source in [*asked["ip_ranges"], *asked["source_groups"]]:
@@ -62,7 +64,7 @@ class Network(Backend, EC2Response):
         return ActionResult({"Return": True})
 
     def modify_vpc_endpoint(self) -> Any:
-        """An endpoint that leaves a subnet takes its network interface with it (AWS PrivateLink guide, "Add or remove subnets")."""
+        """Delete the endpoint's network interface in each subnet that it leaves (AWS PrivateLink guide, "Add or remove subnets")."""
         answer = super().modify_vpc_endpoint()
         endpoint = self.ec2_backend.vpc_end_points[self._get_param("VpcEndpointId")]
         for name in list(endpoint.network_interface_ids):
@@ -72,7 +74,7 @@ class Network(Backend, EC2Response):
         return answer
 
     def describe_vpc_endpoint_services(self) -> Any:
-        """moto looks for a filter's values under the name Value (EC2 API reference, Filter: Values)."""
+        """Pass a filter's Values (EC2 API reference, Filter) to moto, which expects them under the name Value."""
         filters = [{**each, "Value": each.get("Values", [])} for each in self._get_param("Filters", [])]
         found = self.ec2_backend.describe_vpc_endpoint_services(
             self._get_param("ServiceNames", []), filters, self._get_int_param("MaxResults"), self._get_param("NextToken"), self.region
@@ -132,7 +134,7 @@ class Network(Backend, EC2Response):
                 self.ec2_backend.disassociate_address(address=address.public_ip)
         self.ec2_backend.enis.pop(gateway._eni.id, None)
 
-    # -- what holds what
+    # -- dependencies
 
     def describe_network_interfaces(self) -> Any:
         self._move_on()

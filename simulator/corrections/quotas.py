@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Service Quotas: quotas of EC2, which moto does not have, with the values of a new account. They are told, not enforced."""
+"""Service Quotas: quotas of EC2, which moto does not have, with the values of a new account. They are reported, not enforced."""
 
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""RDS with time in it: instances are made, changed and deleted while the clock goes on, and what waits for the maintenance window waits.
+"""RDS with delays: instances take time to create, change and delete, and deferred changes wait for the maintenance window.
 
-Follows the RDS API reference (CreateDBInstance, ModifyDBInstance, DeleteDBInstance, ModifyDBParameterGroup), and of the RDS User Guide "Viewing DB
-instance status" and "Using the schedule modifications setting". Parameters are in rds_parameters.py.
+Follows the RDS API reference (CreateDBInstance, ModifyDBInstance, DeleteDBInstance, ModifyDBParameterGroup) and the RDS User Guide ("Viewing DB instance
+status", "Using the schedule modifications setting"). Parameters are in rds_parameters.py.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ from simulator.corrections.rds_parameters import Parameters
 CREATING, LAG, MODIFYING, DELETING = (timedelta(seconds=seconds) for seconds in (420, 5, 120, 180))
 """``LAG``: the delay until an instance shows a requested change."""
 VERSIONS = {"15": "15.15", "16": "16.11", "17": "17.7", "18": "18.1"}
-# ModifyDBInstance: what waits for the window without ApplyImmediately, and the name of PendingModifiedValues where that is another.
+# Parameters of ModifyDBInstance that wait for the window without ApplyImmediately, each with its name in PendingModifiedValues if that differs.
 WAITS = {
     "AllocatedStorage": "",
     "BackupRetentionPeriod": "",
@@ -53,7 +53,7 @@ class Life:
 
 @dataclass
 class Instances:
-    """``endpoint``: where every instance is, for a real PostgreSQL; ``failures``: the state and RDS's words for an instance that will not be made."""
+    """The state of instances. ``endpoint``: a real PostgreSQL's address, for all instances; ``failures``: status and RDS's message of each that fails."""
 
     lives: dict[str, Life] = field(default_factory=dict)
     waiting: dict[str, dict[str, Any]] = field(default_factory=dict)
@@ -124,7 +124,7 @@ class Rds(Parameters, Authorities, RDSResponse):
         logs = changes.get("CloudwatchLogsExportConfiguration") or {}
         exported = set(instance.enabled_cloudwatch_logs_exports) - set(logs.get("DisableLogTypes") or ()) | set(logs.get("EnableLogTypes") or ())
         instance.enabled_cloudwatch_logs_exports = sorted(exported)
-        if changes.get("RotateMasterUserPassword"):  # moto would ask again whether it is to be applied at once
+        if changes.get("RotateMasterUserPassword"):  # moto would check ApplyImmediately again
             instance.master_user_secret.rotate_secret()
         own = {*known, "PerformanceInsightsRetentionPeriod", "CloudwatchLogsExportConfiguration", "RotateMasterUserPassword"}
         rest = {key: value for key, value in changes.items() if key not in own}
@@ -204,7 +204,7 @@ class Rds(Parameters, Authorities, RDSResponse):
         return super().reboot_db_instance()
 
     def modify_db_subnet_group(self) -> ActionResult:
-        """moto forgets the group while it answers."""
+        """Store the subnet group again: moto loses it during this call."""
         result = super().modify_db_subnet_group()
         groups: Any = result.result
         self.backend.subnet_groups[groups["DBSubnetGroup"].name] = groups["DBSubnetGroup"]
@@ -227,7 +227,7 @@ class Rds(Parameters, Authorities, RDSResponse):
         event = {"SourceIdentifier": name, "SourceType": "db-instance", "Message": failure[1], "Date": self.clock.now(), "EventCategories": ["failure"]}
         return ActionResult({"Events": [event]})
 
-    # -- what is not allowed
+    # -- validation
 
     def _there(self, name: str) -> Any:
         if name not in self.backend.databases:

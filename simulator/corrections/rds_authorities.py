@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The authorities of RDS, one of which signs an instance's certificate (DescribeCertificates; RDS User Guide, "Certificate authorities").
+"""RDS's certificate authorities, which sign the certificates of instances (DescribeCertificates; RDS User Guide, "Certificate authorities").
 
-On AWS each region has its own under these names, made within a few days of these.
+On AWS each region has its own authorities with these names, created within a few days of the date used here.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Parameter groups of RDS: a family has parameters, each static or dynamic; moto knows only those that somebody set.
+"""Parameter groups of RDS: a family has parameters, each static or dynamic; moto knows only the parameters that were set.
 
 Follows the RDS API reference: DescribeDBParameters, DescribeEngineDefaultParameters, ModifyDBParameterGroup, ResetDBParameterGroup.
 """
@@ -13,7 +13,7 @@ from moto.core.responses import ActionResult
 from moto.rds.exceptions import DBParameterGroupNotFoundError, RDSClientError
 
 AT_ONCE = 20
-# Of the some 400 of postgres17: name, type of change, type of data.
+# A selection of postgres17's roughly 400 parameters: name -> apply type, data type.
 KNOWN: dict[str, tuple[str, str]] = {
     "autovacuum_max_workers": ("static", "integer"),
     "client_encoding": ("dynamic", "string"),

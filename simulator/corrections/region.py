@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All of moto: the region is the one that was signed for, not one that stands in an ARN in the address or in the name of an agent."""
+"""Make all of moto take the region from the signature, not from an ARN in the URL or from the user agent."""
 
 from __future__ import annotations
 
@@ -19,5 +19,5 @@ def _signed(response: BaseResponse, request: Any, full_url: str) -> str:
 
 
 def install() -> None:
-    """For all services, ours and moto's."""
+    """Patch the region lookup of all services, ours and moto's."""
     BaseResponse.get_region_from_url = _signed  # type: ignore[method-assign,assignment]

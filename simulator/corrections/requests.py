@@ -19,7 +19,7 @@ _ABOVE = re.compile(r"TC\(([0-9.]+):\)")
 
 @dataclass(frozen=True)
 class Request:
-    """``time``: its start in seconds since the epoch; ``seconds``: until the target answered; ``status``: that of the target."""
+    """A served request. ``time``: its start in seconds since the epoch; ``seconds``: the target's response time; ``status``: the target's status."""
 
     time: float
     status: int
@@ -28,7 +28,7 @@ class Request:
 
 @dataclass
 class Requests:
-    """Those of all load balancers, by the ARN of the target group."""
+    """The requests that all load balancers served, by the ARN of the target group."""
 
     served: dict[str, list[Request]] = field(default_factory=dict)
 

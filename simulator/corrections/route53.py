@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Route 53: a change is PENDING until all name servers have it (API reference, GetChange), and is known by an id of its own."""
+"""Route 53: each change has its own id, and is PENDING until all name servers have it (API reference, GetChange)."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ SPREADS = timedelta(seconds=30)
 
 @dataclass
 class Changes:
-    """By id: when it was asked for."""
+    """The submission time of each change, by id."""
 
     asked: dict[str, datetime] = field(default_factory=dict)
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""STS: who somebody is whose keys nobody made."""
+"""STS: the identity of a caller whose access key was not created in IAM."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ USER = "simulated"
 
 class Sts(Backend, TokenResponse):
     def get_caller_identity(self) -> ActionResult:
-        """A user of the account, as AWS writes users; moto writes one whose ARN no policy could name."""
+        """Report an unknown caller as an IAM user of the account, in AWS's format. No policy could name the ARN that moto reports."""
         user_id, arn, account = self.backend.get_caller_identity(self.get_access_key(), self.region)
         if arn.endswith(":user/moto"):
             user_id, arn = "AIDASIMULATED00000001", f"arn:{self.partition}:iam::{account}:user/{USER}"

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tagging API (GetResources): moto leaves out repositories of ECR, and does not know our clusters of EKS."""
+"""The tagging API (GetResources): add ECR repositories, which moto omits, and our EKS clusters, which moto does not know."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from simulator.eks.state import EksState
 
 class Tagging(Backend, ResourceGroupsTaggingAPIResponse):
     def get_resources(self) -> ActionResult:
-        """They stand on the last page."""
+        """Append the missing resources to the last page."""
         answer: ActionResult = super().get_resources()
         page: Any = answer.result
         if not page["PaginationToken"]:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""SNS: whoever gets mails or calls must confirm the subscription first (API reference: Subscribe); moto takes it as confirmed. No message is sent."""
+"""SNS: mail and HTTP subscriptions need confirmation (API reference: Subscribe); moto treats them as confirmed. No message is sent."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The access keys that moto's IAM and STS know, for whoever verifies tokens."""
+"""Look up access keys in moto's IAM and STS, to identify callers and verify tokens."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _NONE: Mapping[str, str] = MappingProxyType({})
 
 
 def caller(account: str, access_key: str, partition: str) -> str:
-    """Return who STS says it is."""
+    """Return the caller's ARN, as STS reports it."""
     found = of_moto(account, access_key, partition)
     return found.arn if found else f"arn:{partition}:iam::{account}:user/{USER}"
 
@@ -30,9 +30,9 @@ def identity(account: str, access_key: str, partition: str) -> str:
 
 
 def of_moto(account: str, access_key: str, partition: str = "aws", others: Mapping[str, str] = _NONE) -> Key | None:
-    """A user's lasting key, or the key of a session; None: it was not made here.
+    """Return a user's long-term key or a session's key; None if the key is unknown.
 
-    ``others``: secrets of keys that nobody made, by their ids; whoever has one is the simulator's own user, as STS says.
+    ``others``: the secrets of keys that were not created in IAM, by key id. These keys belong to the simulator's own user, as STS reports.
     """
     session: Any = sts_backends[account][partition].get_assumed_role_from_access_key(access_key)
     if session:

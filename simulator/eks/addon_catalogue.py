@@ -64,7 +64,7 @@ def describe_addon_configuration(scene: Scene, parameters: Json) -> Json:
 
 
 def check_configuration(addon: Addon, text: str | None, cluster: str) -> None:
-    """JSON or YAML, by the schema of the add-on; every fault is told at once."""
+    """Validate JSON or YAML values against the add-on's schema. Report all errors at once."""
     if not text:
         return
     about = {"clusterName": cluster, "addonName": addon.name}

@@ -88,7 +88,7 @@ def _conflict(scene: Scene, cluster: Cluster, name: str, *, overwrites: bool, ke
 
 
 def settle(scene: Scene, cluster: Cluster, shown: Json) -> None:
-    """ACTIVE, or DEGRADED with the reason: a fault that was planned, or no nodes to run on."""
+    """Set the add-on ACTIVE, or DEGRADED with the reason: a planned fault, or no nodes to run on."""
     issue = scene.state.faults.hits("addon", cluster.name, shown["addonName"])
     if issue is None and ADDONS[shown["addonName"]].deployment and not has_nodes(cluster):
         issue = _NO_NODES

@@ -22,7 +22,7 @@ class Grant:
 
 @dataclass(frozen=True)
 class Access:
-    """The answer for Kubernetes: ``username`` and ``groups`` for RBAC, and the ``grants`` that EKS authorizes besides. Without both there are no rights."""
+    """A principal's access: ``username`` and ``groups`` for RBAC, and the ``grants`` that EKS adds. Without groups and grants it has no rights."""
 
     username: str
     groups: tuple[str, ...]
@@ -31,10 +31,10 @@ class Access:
 
 
 def access_of(cluster: Cluster, arn: str, now: datetime) -> Access | None:
-    """Return the rights of this ARN in the cluster; None if no entry of it counts yet, so that the API server answers 401.
+    """Return the rights of this ARN in the cluster; None if it has no entry in effect yet, so that the API server answers 401.
 
-    ``arn`` is what GetCallerIdentity says: of a user, or of an assumed role, which counts as its role whatever that role's path. Entries of the
-    aws-auth ConfigMap lie in the cluster and are not looked at; while only they count, the creator alone is known here.
+    ``arn`` comes from GetCallerIdentity and names a user or an assumed role. An assumed role counts as its role, whatever that role's path. The aws-auth
+    ConfigMap is in the cluster and is not read: in CONFIG_MAP mode, only the creator is known here.
     """
     principal = parse(arn)
     if principal is None:

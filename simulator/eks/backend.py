@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""EKS in the simulator: requests as EKS's own model reads them, answers with exactly the members that the operations gave."""
+"""The EKS backend. It parses requests by EKS's service model, and answers with exactly the members that the operation returned."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The add-ons that EKS offers here, with their versions, what they need and what can be configured.
+"""The add-ons that EKS offers here, with their versions, requirements and configuration schemas.
 
 An excerpt in the shape of AWS's catalogue, dated 2026-11: names, namespaces, service accounts and managed policies are AWS's (user guide, "AWS add-ons"
 and "Community add-ons"); versions are plausible and ordered, so that there is always an older one to update from. Versions for a real cluster come
@@ -25,7 +25,7 @@ _DEPLOYMENT = {**_PODS, "replicaCount": {**_COUNT, "minimum": 1}, "topologySprea
 
 @dataclass(frozen=True)
 class AddonVersion:
-    """``since`` and ``until``: the first and the last minor version of Kubernetes that it fits; ``defaults``: those whose default it is."""
+    """An add-on version. ``since``, ``until``: the first and last Kubernetes minor version it fits; ``defaults``: those for which it is the default."""
 
     name: str
     since: int
@@ -42,7 +42,10 @@ class AddonVersion:
 
 @dataclass(frozen=True)
 class Addon:
-    """``deployment``: needs nodes before it is healthy; a daemon set without nodes has nothing to do. ``accounts``: service account and IAM policies."""
+    """An add-on. ``accounts``: its service accounts with their IAM policies.
+
+    ``deployment``: it needs nodes to be healthy, unlike a daemon set, which has nothing to do without nodes.
+    """
 
     name: str
     type: str
@@ -63,14 +66,14 @@ class Addon:
 
 
 def _versions(*names: str) -> tuple[AddonVersion, ...]:
-    """Newest first, all for every version of Kubernetes; the second is the default, since AWS's default is seldom its newest."""
+    """Build versions, newest first, that fit every Kubernetes version. The second is the default, since AWS's default is seldom its newest."""
     everywhere = frozenset(_MINORS)
     default = names[min(1, len(names) - 1)]
     return tuple(AddonVersion(name, _OLDEST, _NEWEST, everywhere if name == default else frozenset()) for name in names)
 
 
 def _by_minor() -> tuple[AddonVersion, ...]:
-    """kube-proxy goes with Kubernetes, and may be up to three minor versions older than the API server."""
+    """Build kube-proxy's versions. They follow Kubernetes, and may be up to three minor versions older than the API server."""
     found = []
     for version in VERSIONS.values():
         for build, default in ((4, False), (2, True)):

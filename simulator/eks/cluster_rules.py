@@ -26,7 +26,7 @@ def logging_of(enabled: set[str]) -> Json:
 
 
 def logs_after(before: set[str], asked: Json | None) -> set[str]:
-    """``before`` changed by the setups that are asked for; types that are not named stay as they are."""
+    """Return the log types that are enabled after applying ``asked`` to ``before``. Types that it does not name stay unchanged."""
     enabled = set(before)
     for setup in (asked or {}).get("clusterLogging", []):
         types = set(setup.get("types", []))
@@ -62,7 +62,7 @@ def auto_mode(parameters: Json, name: str) -> bool | None:
 
 
 def compute(scene: Scene, asked: Json, on: bool, name: str) -> None:
-    """computeConfig on its own: pools and their role go together, and only with Auto Mode."""
+    """Validate computeConfig: node pools and their role require each other, and both require Auto Mode."""
     pools, role = asked.get("nodePools") or [], asked.get("nodeRoleArn")
     if not on and (pools or role):
         raise invalid_parameter("When Compute Config is disabled, nodeRoleArn and nodePools must not be specified.", clusterName=name)
@@ -118,7 +118,7 @@ def encryption(scene: Scene, configs: list[Json], name: str) -> list[Json]:
 
 
 def tags(asked: dict[str, str] | None, code: str = "InvalidParameterException", **about: Any) -> dict[str, str]:
-    """Keys that begin with aws: are AWS's own."""
+    """Validate and copy the tags. Keys that begin with aws: are reserved for AWS."""
     for key in asked or {}:
         if key.lower().startswith("aws:"):
             raise EksError(code, "aws: prefixed tag key names are not allowed for external use.", **about)

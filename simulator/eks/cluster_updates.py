@@ -126,7 +126,7 @@ def _auto_mode(scene: Scene, cluster: Cluster, parameters: Json) -> Change:
 
 
 def _plain(member: str, param: str) -> Callable[[Scene, Cluster, Json], Change]:
-    """A change of one member that is shown as it was asked for."""
+    """Return the handler for a change of a single member, which is stored as requested."""
 
     def change(scene: Scene, cluster: Cluster, parameters: Json) -> Change:
         asked: Any = parameters[member]

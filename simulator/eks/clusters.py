@@ -50,7 +50,7 @@ def create_cluster(scene: Scene, parameters: Json) -> Json:
     scene.state.clusters[name] = cluster
     scene.later(scene.state.timing.cluster, lambda when: _made(scene, cluster, when), held=name)
     shown = copy.deepcopy(cluster.shown)
-    # Only the answer to the creation tells this; no description does.
+    # Only CreateCluster returns this member; DescribeCluster does not.
     shown["accessConfig"]["bootstrapClusterCreatorAdminPermissions"] = bootstrap
     return {"cluster": shown}
 

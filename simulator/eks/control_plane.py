@@ -22,7 +22,7 @@ class ControlPlane:
 
 
 def generated(name: str, region: str, now: datetime) -> ControlPlane:
-    """Names like those of AWS that nobody resolves, and a real authority of which nobody has the key."""
+    """Generate AWS-like host names that do not resolve, and a real certificate authority whose key is discarded."""
     mark = uuid.uuid4().hex.upper()
     return ControlPlane(
         endpoint=f"https://{mark}.gr7.{region}.eks.amazonaws.com",

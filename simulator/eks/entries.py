@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Access entries: who may come in, as whom and in which groups."""
+"""Access entries: the principals that may access a cluster, with their usernames and groups."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def entry_of(cluster: Cluster, arn: str) -> Json:
 
 
 def writable(cluster: Cluster, arn: str) -> Json:
-    """Entries of service-linked roles are EKS's own."""
+    """Return an entry that the caller may change. Entries of service-linked roles belong to EKS."""
     principal = parse(arn)
     if principal and principal.service_linked:
         raise invalid_request(_LINKED, clusterName=cluster.name)

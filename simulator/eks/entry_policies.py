@@ -14,7 +14,7 @@ from simulator.eks.state import Cluster, Json, Scene
 
 
 def associate(cluster: Cluster, arn: str, policy: str, scope: Json, when: datetime) -> Json:
-    """The association; one that is there gets the new scope."""
+    """Associate the policy and return the association. An existing association gets the new scope."""
     before = cluster.policies[arn].get(policy)
     found = {"policyArn": policy, "accessScope": scope, "associatedAt": before["associatedAt"] if before else when, "modifiedAt": when}
     cluster.policies[arn][policy] = found
@@ -22,7 +22,7 @@ def associate(cluster: Cluster, arn: str, policy: str, scope: Json, when: dateti
 
 
 def _refusal(scene: Scene, cluster: Cluster, entry: Json, policy: str, scope: Json) -> EksError | None:
-    """Why an access policy can't be associated; None if it can."""
+    """Return the error that prevents the association, or None."""
     allowed = entry["type"] == "STANDARD" or (entry["type"] == "EC2" and policy.endswith("/AmazonEKSAutoNodePolicy"))
     if not allowed:
         return invalid_request(f"Access policies cannot be associated to an access entry of type {entry['type']}", clusterName=cluster.name)

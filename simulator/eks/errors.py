@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The errors of EKS, by the shapes of the API reference: one code, one status, and the members that say what it is about.
+"""The errors of EKS, in the shapes of the API reference: a code, a status, and members that identify the resource.
 
-EKS writes every member of an error's shape, null where it has nothing to say.
+EKS writes every member of an error's shape, with null for those that have no value.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _MEMBERS: dict[str, tuple[int, tuple[str, ...]]] = {
 
 
 class EksError(Exception):
-    """``body``: what stands in the answer."""
+    """An error of EKS. ``body``: the body of the response."""
 
     def __init__(self, code: str, message: str, **about: Any) -> None:
         super().__init__(message)

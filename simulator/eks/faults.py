@@ -53,19 +53,19 @@ class Faults:
         self._planned: dict[tuple[str, ...], Issue] = {}
 
     def fail_cluster(self, name: str, code: str, message: str, *resource_ids: str) -> None:
-        """The next cluster of this name ends FAILED, with this health issue."""
+        """Make the next cluster of this name end FAILED, with this health issue."""
         self._planned["cluster", name] = Issue(code, message, resource_ids)
 
     def fail_update(self, cluster: str, kind: str, code: str, message: str, *resource_ids: str) -> None:
-        """The next update of this type (UpdateType: VersionUpdate, AddonUpdate, ...) of the cluster ends Failed, and nothing is changed."""
+        """Make the cluster's next update of this type (UpdateType: VersionUpdate, AddonUpdate, ...) end Failed, without changing anything."""
         self._planned["update", cluster, kind] = Issue(code, message, resource_ids)
 
     def degrade_addon(self, cluster: str, name: str, code: str, message: str, *resource_ids: str) -> None:
-        """The add-on ends DEGRADED when it is next created or updated."""
+        """Make the add-on end DEGRADED when it is next created or updated."""
         self._planned["addon", cluster, name] = Issue(code, message, resource_ids)
 
     def fail_nodegroup(self, cluster: str, name: str, code: str, message: str, *resource_ids: str) -> None:
-        """The next node group of this name ends CREATE_FAILED."""
+        """Make the next node group of this name end CREATE_FAILED."""
         self._planned["nodegroup", cluster, name] = Issue(code, message, resource_ids)
 
     def fail_next(self, operation: str, parameters: Mapping[str, Any], code: str, message: str) -> None:
@@ -75,11 +75,11 @@ class Faults:
         self._planned[(kind, cluster) if kind == "cluster" else (kind, cluster, parameters.get(name, ""))] = Issue(code, message)
 
     def conflict(self, cluster: str, addon: str, fields: str) -> None:
-        """Somebody changed ``fields`` (``DaemonSet.apps kube-proxy - .spec.template``) by hand; stays until an add-on call overwrites them."""
+        """Simulate a manual change of ``fields`` (``DaemonSet.apps kube-proxy - .spec.template``). The fault stays until an add-on call overwrites them."""
         self.conflicts[cluster, addon] = fields
 
     def find(self, cluster: str, insight: str, status: str, reason: str) -> None:
-        """The insight of this name says PASSING, WARNING, ERROR or UNKNOWN; stays."""
+        """Make the insight of this name report PASSING, WARNING, ERROR or UNKNOWN. The fault stays."""
         self.findings[cluster, insight] = Finding(status, reason)
 
     def hold(self, cluster: str) -> None:

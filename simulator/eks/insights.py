@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Insights: what EKS found that hinders the next upgrade, when it last looked; a fault says at once what is found.
+"""Insights: the obstacles to the next upgrade that EKS found at its last refresh. An injected fault shows at once.
 
-Which checks there are, and their texts, follow the user guide, "View cluster insights". EKS looks once a day, or when it is told to: what has been mended
-since then is still found.
+The checks and their texts follow the user guide, "View cluster insights". EKS refreshes once a day or on request, so it still reports a problem that was fixed
+since then.
 """
 
 from __future__ import annotations

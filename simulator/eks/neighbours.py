@@ -23,7 +23,7 @@ class Subnet:
 
 
 class Neighbours:
-    """moto's. Whatever is asked for and not there is None."""
+    """Lookups in moto's backends. A lookup returns None for a resource that does not exist."""
 
     def __init__(self, account: str, region: str, partition: str) -> None:
         self._ec2: Any = ec2_backends[account][region]
@@ -65,7 +65,7 @@ class Neighbours:
         return any(user.arn == arn for user in self._iam.users.values())
 
     def key_state(self, key: str) -> str | None:
-        """Enabled, Disabled or PendingDeletion, by ARN or alias; Asymmetric for a key that encrypts no secrets."""
+        """Return the state of a key, by ARN or alias: Enabled, Disabled or PendingDeletion; Asymmetric for a key that can't encrypt secrets."""
         last = key.rpartition(":")[2]
         for found in self._kms.keys.values():
             if last in (found.id, f"key/{found.id}") or last in found.aliases:

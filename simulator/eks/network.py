@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The network of a cluster: subnets in two zones of one VPC, security groups, who reaches the endpoint, and the range of its services."""
+"""The network of a cluster: subnets in two zones of one VPC, security groups, access to the endpoint, and the range of its services."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def groups(scene: Scene, ids: list[str], vpc: str, name: str) -> list[str]:
 
 
 def endpoint(asked: Json, before: Json, name: str) -> Json:
-    """Public and private access and the CIDRs of the public one, as they are after what is asked; a cluster must be reachable somehow."""
+    """Return the endpoint's public access, private access and public CIDRs after the request. At least one kind of access must stay on."""
     public = asked.get("endpointPublicAccess", before["endpointPublicAccess"])
     private = asked.get("endpointPrivateAccess", before["endpointPrivateAccess"])
     cidrs = asked.get("publicAccessCidrs") or before["publicAccessCidrs"]

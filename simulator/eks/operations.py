@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of all operations that there are, and the one way in which each is done."""
+"""The table of all supported operations, and the function that runs each of them."""
 
 from __future__ import annotations
 
@@ -52,9 +52,9 @@ for _module in (
 
 
 def perform(scene: Scene, operation: str, parameters: Json) -> Json:
-    """The members of the output shape. A call that is made again with its clientRequestToken gets the answer of the first time.
+    """Run an operation and return the members of its output shape. A call that repeats its clientRequestToken gets the first answer.
 
-    Parameters are as the service model has them: whoever calls has seen to that. Raises EksError for what EKS refuses.
+    The caller must have checked the parameters against the service model. Raises EksError if EKS refuses the call.
     """
     scene.state.timeline.reach(scene.now)
     scene.remember()

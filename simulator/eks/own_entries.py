@@ -15,7 +15,7 @@ from simulator.eks.state import Cluster, Scene
 
 
 def bootstrap(scene: Scene, cluster: Cluster, when: datetime) -> None:
-    """The entries that EKS makes itself: its service's, its creator's if that was asked for, and that of Auto Mode's nodes."""
+    """Create EKS's own entries: for its service-linked role, for the creator if requested, and for Auto Mode's nodes."""
     if cluster.mode not in rules.WITH_API:
         return
     linked = Principal(scene.partition, scene.account, "role", "AWSServiceRoleForAmazonEKS", "aws-service-role/eks.amazonaws.com/")
@@ -42,7 +42,7 @@ def for_auto_mode(scene: Scene, cluster: Cluster, when: datetime) -> None:
 
 
 def for_nodes(scene: Scene, cluster: Cluster, role_arn: str, when: datetime) -> None:
-    """The entry that a managed node group gets for its role."""
+    """Create the entry for the role of a managed node group."""
     role = of_iam(role_arn)
     if role and cluster.mode in rules.WITH_API and role.arn not in cluster.entries:
         add(cluster, role, "EC2_LINUX", when)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pages of a list: a token is opaque, holds for one list only, and is where the next page begins."""
+"""Pagination. A token is opaque, is valid for a single list, and marks the start of the next page."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ LARGEST = 100
 
 
 def page(member: str, items: Sequence[Any], parameters: dict[str, Any]) -> dict[str, Any]:
-    """The members of an answer: ``items`` from nextToken on, at most maxResults (100 if not said), and the token of the next page if there is one."""
+    """Return a page of an answer: at most maxResults (default 100) ``items`` from nextToken on, and the next page's token if there is one."""
     begin = _position(member, parameters.get("nextToken"))
     end = begin + (parameters.get("maxResults") or LARGEST)
     found: dict[str, Any] = {member: list(items[begin:end])}

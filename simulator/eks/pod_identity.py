@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""EKS Pod Identity: which service account of which namespace is which IAM role."""
+"""EKS Pod Identity: associations of service accounts with IAM roles."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ def delete_pod_identity_association(scene: Scene, parameters: Json) -> Json:
 
 
 def check_owned(scene: Scene, cluster: Cluster, addon: Json, asked: list[Json] | None) -> None:
-    """Refuses what an add-on can't have: a role that pods can't assume, or a service account that somebody else's association has."""
+    """Refuse an add-on's association if pods can't assume its role, or if its service account has an association with another owner."""
     for item in asked or []:
         _role(scene, item["roleArn"], cluster)
         there = _find(cluster, addon["namespaceConfig"]["namespace"], item["serviceAccount"])
@@ -152,7 +152,7 @@ def check_owned(scene: Scene, cluster: Cluster, addon: Json, asked: list[Json] |
 
 
 def owned(scene: Scene, cluster: Cluster, addon: Json, asked: list[Json] | None) -> list[str]:
-    """The ARNs of the associations that an add-on has instead of those it had."""
+    """Replace the add-on's associations, and return the new ARNs."""
     check_owned(scene, cluster, addon, asked)
     drop_owned(cluster, addon["addonArn"])
     namespace = addon["namespaceConfig"]["namespace"]

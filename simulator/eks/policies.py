@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The access policies of EKS (user guide, "Review access policy permissions") and ListAccessPolicies.
 
-``cluster_role``: the role of Kubernetes that grants what the policy grants, for whoever enforces it with RBAC; "" if there is none.
+``POLICIES`` maps each policy to the equivalent Kubernetes ClusterRole, for enforcement with RBAC; "" if there is none.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ARNs of IAM principals: what they are, and the one form in which EKS compares them."""
+"""Parse ARNs of IAM principals, and normalize them as EKS does to compare them."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ _STS = re.compile(
 
 @dataclass(frozen=True)
 class Principal:
-    """``kind``: role or user; ``session``: the session's name when a role is assumed; ``path``: of an IAM ARN, "" or with a slash at its end.
+    """An IAM principal. ``kind``: role or user; ``session``: the session name of an assumed role; ``path``: the IAM path, "" or ending in a slash.
 
-    The ARN of an assumed role has no path, and names of roles are unique in an account: two principals are one if ``key`` is the same.
+    The ARN of an assumed role has no path, and role names are unique in an account. Two principals are thus the same if their ``key`` is equal.
     """
 
     partition: str
@@ -33,7 +33,7 @@ class Principal:
 
     @property
     def arn(self) -> str:
-        """The ARN in IAM: the role of an assumed role, as far as its ARN tells it."""
+        """The IAM ARN. For an assumed role it is the role's ARN without the path, which a session's ARN lacks."""
         return f"arn:{self.partition}:iam::{self.account}:{self.kind}/{self.path}{self.name}"
 
     @property
@@ -42,7 +42,7 @@ class Principal:
 
 
 def parse(arn: str) -> Principal | None:
-    """None for what is no user, no role and no session of one (root, groups, services)."""
+    """Parse the ARN of a user, a role or a session; None for any other ARN (root, groups, services)."""
     found = _IAM.fullmatch(arn)
     if found:
         return Principal(found["partition"], found["account"], found["kind"], found["name"], found["path"])
@@ -55,5 +55,5 @@ def parse(arn: str) -> Principal | None:
 
 
 def of_iam(arn: str) -> Principal | None:
-    """Only what an access entry can be for: sessions are no identities that last."""
+    """Parse an IAM ARN; None for a session, which is no lasting identity and can't have an access entry."""
     return parse(arn) if ":iam:" in arn else None

@@ -41,7 +41,7 @@ class Timing:
 
 @dataclass
 class Update:
-    """An asynchronous change; ``shown`` is what DescribeUpdate shows, ``of`` the kind and the name of what it is about ("" for the cluster)."""
+    """An asynchronous change. ``shown``: DescribeUpdate's answer; ``of``: the kind and name of the updated resource (name "" for the cluster)."""
 
     shown: Json
     of: tuple[str, str] = ("cluster", "")
@@ -58,10 +58,10 @@ class Granted:
 
 @dataclass
 class Cluster:
-    """``shown`` is what DescribeCluster shows; resources of the cluster go by their names, and policies of an access entry by their ARNs.
+    """A cluster. ``shown``: DescribeCluster's answer. Its resources are keyed by name, and the policies of an access entry by ARN.
 
-    ``findings``: the insights' checks, and the version of Kubernetes that they are for, as they were when EKS last looked (``refreshes``).
-    ``granted``: who has access, as it was after each change, with the time from which on it counts.
+    ``findings``: the target Kubernetes version and the insights' checks, as of the last refresh (``refreshes``). ``granted``: the access after each change,
+    with the time at which it takes effect.
     """
 
     shown: Json
@@ -100,7 +100,7 @@ class Cluster:
         return next((granted for begins, granted in reversed(self.granted) if begins <= now), Granted())
 
     def remember(self, now: datetime, seconds: float) -> None:
-        """Let changes of entries and associations count after ``seconds``. Those that the cluster is created with count at once."""
+        """Let changes of entries and associations take effect after ``seconds``. A new cluster's initial ones take effect at once."""
         current = Granted(self.entries, self.policies, self.associations)
         if self.shown["status"] == "CREATING" or (self.granted and self.granted[-1][1] == current):
             return
@@ -153,7 +153,7 @@ class Scene:
             cluster.remember(self.now, self.state.timing.effect)
 
     def later(self, seconds: float, what: Callable[[datetime], None], *, held: str = "") -> None:
-        """Does ``what`` after ``seconds``; if the cluster named ``held`` is held by then, when it is released."""
+        """Call ``what`` after ``seconds``. If the cluster named ``held`` is on hold by then, wait for its release."""
 
         def due(when: datetime) -> None:
             if held in self.state.faults.held:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Tags of whatever has an ARN in EKS: TagResource, UntagResource, ListTagsForResource."""
+"""Tags of all EKS resources that have an ARN: TagResource, UntagResource, ListTagsForResource."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _MOST = 50
 
 
 def _tagged(state: EksState) -> Iterator[tuple[str, dict[str, str]]]:
-    """ARN and tags of every resource; the tags are the resource's own."""
+    """Yield the ARN and tags of every resource. The tags are not copies: changing them changes the resource."""
     for cluster in state.clusters.values():
         yield cluster.shown["arn"], cluster.shown["tags"]
         for kind, member in (

@@ -119,7 +119,7 @@ def _check(query: dict[str, str], now: datetime) -> None:
 
 
 def _signature(host: str, raw: str, query: dict[str, str], scope: str, secret: str, cluster: str) -> str:
-    """Signature Version 4 of a pre-signed GET, as it must be if the header names this cluster."""
+    """Compute the expected Signature Version 4 of a pre-signed GET whose header names this cluster."""
     pairs = [(name, value) for name, value in parse_qsl(raw, keep_blank_values=True) if name.lower() != "x-amz-signature"]
     sorted_query = "&".join(sorted(f"{quote(name, safe='-_.~')}={quote(value, safe='-_.~')}" for name, value in pairs))
     signed = query["x-amz-signedheaders"]

@@ -21,7 +21,7 @@ def running(cluster: Cluster, of: tuple[str, str] = ("cluster", "")) -> Update |
 
 
 def refuse_if_running(cluster: Cluster, kind: str) -> None:
-    """EKS makes one change of a cluster at a time."""
+    """Refuse an update while another is running: EKS makes one change of a cluster at a time."""
     busy = running(cluster)
     if busy:
         raise in_use(f"Cannot {kind} because cluster {cluster.name} currently has update {busy.shown['id']} in progress", clusterName=cluster.name)
@@ -39,9 +39,9 @@ def begin(
     seconds: float | None = None,
     failed: Callable[[Issue], None] | None = None,
 ) -> Json:
-    """The update, InProgress. When its time has come ``apply`` does the change, or ``failed`` is told of the fault that was planned.
+    """Start an update and return it, InProgress. When it is due, ``apply`` makes the change, or ``failed`` receives the planned fault.
 
-    ``thing`` (the cluster itself if not said) is UPDATING meanwhile, and then ACTIVE again unless one of the two says otherwise.
+    ``thing`` (by default the cluster) is UPDATING meanwhile. It then becomes ACTIVE again, unless either callback sets another status.
     """
     thing = cluster.shown if thing is None else thing
     fault = scene.state.faults.hits("update", cluster.name, kind) or scene.state.faults.hits("update", cluster.name, "")

@@ -31,7 +31,7 @@ class Version:
         return int(self.name.partition(".")[2])
 
     def status(self, now: datetime) -> str:
-        """As VersionStatus has it."""
+        """Return the support status, as a value of the model's VersionStatus."""
         day = now.date()
         return "STANDARD_SUPPORT" if day < self.standard else "EXTENDED_SUPPORT" if day < self.extended else "UNSUPPORTED"
 
@@ -51,7 +51,7 @@ DEFAULT = "1.35"
 
 
 def offered(name: str | None, now: datetime, cluster: str) -> Version:
-    """The version of this name, the default if it has none; refused if EKS does not offer it (any more, or yet)."""
+    """Return the named version, or the default without a name. Refuse a version that EKS does not offer yet, or any more."""
     version = VERSIONS.get(name or DEFAULT)
     if version is None or version.status(now) == "UNSUPPORTED" or now.date() < version.released:
         raise invalid_parameter("unsupported Kubernetes version", clusterName=cluster)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Create what an account had before its first recorded call: hosted zones, people's identities and images. A replay has to begin with them."""
+"""Create the resources that an account had before its first recorded call: hosted zones, people's identities and repositories. A replay needs them."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _OF_REPOSITORY = {"repositoryName", "imageTagMutability", "imageTagMutabilityExc
 
 
 def prepare(client: Callable[[str, str], Any], exchanges: Iterable[Exchange]) -> None:
-    """Create what AWS's answers show and no call creates. ``client``: boto3's, by service and region."""
+    """Create the resources that AWS's answers show and no call creates. ``client``: returns a boto3 client for a service and region."""
     calls = [each for each in exchanges if not each.error]
     created = {each.parameters.get("RoleName") or each.parameters.get("Name") for each in calls if each.operation in ("CreateRole", "CreateHostedZone")}
     iam, route53 = client("iam", _GLOBAL), client("route53", _GLOBAL)

@@ -23,12 +23,12 @@ _MAIL = re.compile(r"[\w.+-]+@[\w-]+(?:\.[\w-]+)+")
 
 
 class ProofError(Exception):
-    """Why a proof can't begin, go on or be read, for the person who asked for it."""
+    """A proof can't begin, continue or be read. The message gives the user the reason."""
 
 
 @dataclass(frozen=True)
 class Exchange:
-    """A call with its answer. ``at``: seconds since the first call. ``error``: the code of AWS's error, or "". ``answer``: as the service's model names it."""
+    """A call with its answer. ``at``: seconds since the first call. ``error``: AWS's error code, or "". ``answer``: keyed by the model's names."""
 
     at: float
     service: str
@@ -41,7 +41,7 @@ class Exchange:
 
 @dataclass(frozen=True)
 class Recording:
-    """Calls in their order. ``began``: when the first one could have been made, aware."""
+    """Calls in their order. ``began``: the start of the recording, timezone-aware."""
 
     began: datetime
     exchanges: Sequence[Exchange]
@@ -49,7 +49,7 @@ class Recording:
 
 @dataclass(frozen=True)
 class Difference:
-    """Between AWS and the simulator. ``place``: a member of the answer, such as ``cluster.status``; "" for the whole answer."""
+    """A difference between AWS and the simulator. ``place``: a member of the answer, such as ``cluster.status``; "" for the whole answer."""
 
     operation: str
     place: str
@@ -85,7 +85,7 @@ def read(path: Path) -> Recording:
 
 
 def _readable(value: Any) -> Any:
-    """IAM escapes the characters of policies in its answers, and accounts and addresses with them."""
+    """Decode the policies that IAM URL-encodes in its answers. The encoding would hide their accounts and addresses from ``anonymous``."""
     if isinstance(value, dict):
         return {key: _readable(each) for key, each in value.items()}
     if isinstance(value, list):
@@ -94,7 +94,7 @@ def _readable(value: Any) -> Any:
 
 
 def anonymous(text: str) -> str:
-    """Replace what identifies an account or a person. The same value becomes the same word, so that the calls still fit together."""
+    """Replace values that identify an account or a person. Equal values get the same placeholder, so that the calls still fit together."""
     accounts, addresses = _Words("{:012d}"), _Words("203.0.113.{}")
     text = _MAIL.sub("somebody@example.com", text)
     text = _ACCOUNT.sub(lambda found: accounts.instead_of(found[0]), text)
@@ -102,7 +102,7 @@ def anonymous(text: str) -> str:
 
 
 class _Words:
-    """Words in place of others, numbered as they come."""
+    """Placeholders for values, numbered in order of first use."""
 
     def __init__(self, pattern: str) -> None:
         self._pattern, self._known = pattern, dict[str, str]()

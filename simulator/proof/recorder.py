@@ -1,8 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stand between a run and AWS, and note each call with its answer.
+"""Record each call of a run with AWS's answer, as a proxy between the two.
 
-Requests go on unchanged, so their signatures stay valid. Only AWS's APIs are read: clusters, registries, databases and all other hosts are passed on unread.
+Requests are forwarded unchanged, so their signatures stay valid. Only calls to AWS's APIs are read. Traffic to clusters, registries, databases and all other
+hosts passes unread.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ _TIMEOUT = urllib3.Timeout(connect=20, read=300)
 
 
 class Recorder:
-    """A WSGI application that answers with what AWS answers. ``environment``: the proxies of this machine, as getproxies_environment() gives them."""
+    """A WSGI application that relays AWS's answers. ``environment``: this machine's proxies, from getproxies_environment()."""
 
     def __init__(self, environment: Mapping[str, str], trust: ssl.SSLContext) -> None:
         self.exchanges: list[Exchange] = []
@@ -109,7 +110,7 @@ class Recorder:
 
 @dataclass(frozen=True)
 class _Api:
-    """Finds AWS's APIs at the recorder, and everything else where it is."""
+    """Routes AWS's APIs to the recorder, and all other hosts to the real network."""
 
     recorder: tuple[str, int]
 
@@ -123,7 +124,7 @@ class _Api:
 
 @contextmanager
 def recording(folder: Path) -> Iterator[tuple[Recorder, dict[str, str]]]:
-    """Yield a recorder, and the environment variables with which a process reaches AWS through it. ``folder`` gets the authority that it stands on."""
+    """Yield a recorder, and the environment variables that send a process's AWS calls through it. ``folder`` stores its certificate authority."""
     environment = getproxies_environment()
     recorder = Recorder(environment, ssl.create_default_context(cafile=os.environ.get("AWS_CA_BUNDLE")))
     with ExitStack() as stack:

@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask the simulator what a run asked AWS, and tell where it answers differently.
+"""Replay a run's AWS calls against the simulator, and report the answers that differ.
 
-AWS and the simulator invent other ids and need other times, so those are not compared. Compared are errors, the members of an answer, values out of a list
-of the service's model, and yes or no. Resources of AWS's own controllers are not compared either: no recorded call creates them.
+The comparison covers errors, the members of an answer, enum values and booleans. It skips ids and times, which always differ. It also skips the resources of
+AWS's own controllers, because no recorded call creates them.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ _ID = re.compile(r"[a-z]+-(?=[a-z]*\d)[0-9a-z]{8,17}|rds:[\w-]+|[0-9a-f]{8}(?:-[
 _KEYS = {"aws_access_key_id": "AKIASIMULATOR0000001", "aws_secret_access_key": "simulated/simulated/simulated/simulated0"}
 # EKS Auto Mode creates the load balancers itself: the simulator has none, so that no certificate is in use there.
 _BY_CONTROLLERS, _OF_BALANCERS = {"elbv2"}, {"InUse", "InUseBy", "RenewalEligibility"}
-_WAITS = (20, 60, 300, 1200, 3600)  # seconds until what AWS has done is done in the simulator, too
+_WAITS = (20, 60, 300, 1200, 3600)  # seconds to advance the clock, in turn, until the simulator catches up with AWS
 
 
 def differences(recording: Recording) -> list[Difference]:
-    """Each difference once, in the order of the calls."""
+    """Replay the recording and return each difference once, in the order of the calls."""
     calls = [each for each in _final(recording.exchanges) if each.service not in _BY_CONTROLLERS]
     clock = ManualClock()
     clock.advance((recording.began - clock.now()).total_seconds())
@@ -49,7 +49,7 @@ def differences(recording: Recording) -> list[Difference]:
 
 
 def _final(exchanges: Iterable[Exchange]) -> list[Exchange]:
-    """Leave out what was asked again before the next write: somebody waited, and only the last answer mattered."""
+    """Drop each read that is repeated before the next write: the client was polling, and only the last answer mattered."""
     found: list[Exchange] = []
     later: list[tuple[str, str, dict[str, Any]]] = []
     for each in reversed(list(exchanges)):
@@ -68,7 +68,7 @@ class _Player:
     def __init__(self, url: str, clock: ManualClock) -> None:
         self._url, self._clock, self._session = url, clock, boto3.session.Session()
         self._clients: dict[tuple[str, str], Any] = {}
-        self._names: dict[str, str] = {}  # AWS's by the simulator's
+        self._names: dict[str, str] = {}  # AWS's name -> the simulator's name
 
     def client(self, service: str, region: str) -> Any:
         """Return boto3's client of the simulator."""
@@ -136,7 +136,7 @@ class _Player:
 
 
 def _present(value: Any) -> Any:
-    """Leave out what is deleted: EC2 goes on to show it for an hour, also that of an earlier environment."""
+    """Drop deleted resources. EC2 still shows them for an hour, including those of an earlier environment."""
     if isinstance(value, dict):
         return {key: _present(each) for key, each in value.items()}
     if isinstance(value, list):
@@ -145,7 +145,7 @@ def _present(value: Any) -> Any:
 
 
 def _pairs(real: Sequence[Any], simulated: Sequence[Any]) -> Iterator[tuple[int, int]]:
-    """Pair the places of members that have most in common and no other name: an account may have more of them, and in another order."""
+    """Pair the indexes of the most similar list items whose names do not differ. An account may have more items, in another order."""
     both = ((one, other) for one in range(len(real)) for other in range(len(simulated)) if not _is_another(real[one], simulated[other]))
     taken: tuple[set[int], set[int]] = (set(), set())
     for one, other in sorted(both, key=lambda pair: -_common(real[pair[0]], simulated[pair[1]])):

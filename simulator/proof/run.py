@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A proof from the question to its file: create the environment on AWS, run it again, verify it, promote if asked to, and remove it in any case."""
+"""Run a proof: create the environment on AWS, run it again, verify it, promote if asked to, and remove it in any case."""
 
 from __future__ import annotations
 
@@ -46,11 +46,11 @@ class Found:
 
 
 class Proof:
-    """Runs in ``checkout``; ``folder`` keeps its own files. ``agree``: whether a person says yes to a question."""
+    """A proof that runs in ``checkout`` and keeps its files in ``folder``. ``agree``: asks the user a question and returns True for yes."""
 
     def __init__(self, checkout: Path, folder: Path, say: Callable[[str], None], agree: Callable[[str], bool], play: Play | None = None) -> None:
         self.folder, self.say, self.agree = folder, say, agree
-        self.state = folder / "state"  # the folder of the environment itself has files of another account or of a rehearsal, or will have
+        self.state = folder / "state"  # the environment's own folder has, or will have, files of another account or of a rehearsal
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.play = play or (lambda name, arguments, environment, seconds: playbook.run(checkout, name, arguments, environment, folder / "tasks.json", seconds))
 
@@ -70,7 +70,7 @@ class Proof:
             return 1
         with recording(self.folder / "tls") as (recorder, variables):
             steps = self._steps(wanted, found, {**os.environ, **variables}, hours)
-        # First without the comparison: whatever happens to that, the calls have cost money.
+        # Save the calls before the comparison, which may fail: they have cost money.
         exchanges.write(wanted.file, found.region, steps, recorder.recording, [])
         self.say(f"\nComparing {len(recorder.exchanges)} calls with the simulator.")
         differences = replay.differences(recorder.recording)

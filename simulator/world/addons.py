@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Add-ons of the simulated EKS in the real cluster: which of them is there, and why each of the others is not.
+"""Report which add-ons of the simulated EKS run in the real cluster, and why the others do not.
 
-Nothing is installed: what the cluster has by itself counts as the add-on, and stays when the add-on is deleted, as EKS's own stays with ``preserve``.
+Nothing is installed. The cluster's own workload counts as the add-on. It stays when the add-on is deleted, as on EKS with ``preserve``.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _SECONDS = 10.0
 
 @dataclass(frozen=True)
 class Row:
-    """``workload``: kind, namespace and name of what the cluster has of it; None: ``reason`` says why it has nothing."""
+    """An add-on's row. ``workload``: the kind, namespace and name of its workload in the cluster; if None, ``reason`` says why it has none."""
 
     workload: tuple[str, str, str] | None = None
     state: str = NOT_RUN
@@ -51,27 +51,27 @@ _UNKNOWN = Row(reason="the simulator has only its entry in EKS's catalogue")
 
 
 class Addons:
-    """``parts``: for the registry of parts."""
+    """Reports the add-ons to the registry of parts."""
 
     def __init__(self, simulator: Simulator, adopted: Adopted) -> None:
         self._simulator, self._adopted = simulator, adopted
 
     def parts(self) -> list[Part]:
-        """Return a part for each add-on that EKS has now; if the cluster doesn't answer, that is the reason."""
+        """Return a part for each add-on that EKS has now. If the cluster doesn't answer, the part gives that as its reason."""
         with self._simulator.lock:
             held = self._adopted.held
             addons = [dict(each) for each in held[1].addons.values()] if held else []
         return [part_of(addon, self._workload) for addon in addons]
 
     def _workload(self, kind: str, namespace: str, name: str) -> Object | None:
-        """Raises WorldError."""
+        """Read a workload from the cluster. Raises WorldError."""
         cluster = Cluster(self._adopted.kubeconfig)
         cluster.limit(_SECONDS)
         return cluster.get(Kind("apps/v1", kind), namespace, name)
 
 
 def part_of(addon: Mapping[str, Any], workload: Callable[[str, str, str], Object | None]) -> Part:
-    """``workload``: kind, namespace and name to the object, None if it is not there; raises WorldError."""
+    """Return an add-on's part. ``workload`` reads an object by kind, namespace and name; it returns None if absent, and may raise WorldError."""
     name = f"EKS add-on {addon['addonName']}"
     row = TABLE.get(str(addon["addonName"]), _UNKNOWN)
     if row.workload is None:
@@ -89,7 +89,7 @@ def part_of(addon: Mapping[str, Any], workload: Callable[[str, str, str], Object
 
 
 def _running(found: Object) -> tuple[int, int]:
-    """Ready pods, and how many there should be."""
+    """Return the numbers of ready and of desired pods."""
     status = found.get("status") or {}
     if found["kind"] == "DaemonSet":
         return int(status.get("numberReady", 0)), int(status.get("desiredNumberScheduled", 0))

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The certificate authority of a simulated AWS, and a certificate for whatever host name it stands for."""
+"""The certificate authority of a simulated AWS, which issues a certificate for any simulated host name."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ _DAYS, _SERVER_DAYS = 365, 90
 
 
 class Authority:
-    """Lies in ``folder``, and is the same when the folder is used again. ``now``: aware, UTC; real time, since clients have it.
+    """A certificate authority stored in ``folder``; reusing the folder reuses it. ``now``: aware, UTC; real time, because clients use real time.
 
-    ``ca_file``: its certificate alone. ``trust_file``: that and the machine's roots, for clients that talk to the real network too. It may sign for
-    any name: who has ``folder`` can be anybody to those who trust it.
+    ``ca_file``: its certificate alone. ``trust_file``: that certificate and the machine's roots, for clients that also use the real network. It can sign for
+    any name, so anyone with ``folder`` can impersonate any host to clients that trust it.
     """
 
     def __init__(self, folder: Path, now: Callable[[], datetime] = lambda: datetime.now(UTC)) -> None:
@@ -32,7 +32,7 @@ class Authority:
         files.write(self.trust_file, machine_roots() + self.ca_file.read_bytes(), 0o644)
 
     def context(self, host: str) -> ssl.SSLContext:
-        """For a TLS server that is this name or address. Clients that ask for HTTP/2 get HTTP/1.1."""
+        """Return the TLS context of a server with this name or address. Clients that ask for HTTP/2 get HTTP/1.1."""
         with self._lock:
             if host not in self._contexts:
                 certificate, key = self.files(host)
@@ -52,7 +52,7 @@ class Authority:
         return base.with_suffix(".crt"), base.with_suffix(".key")
 
     def _ensure(self) -> certificates.Pair:
-        """Read the authority, or make or renew it. It keeps its key, so that clients which trust it go on to."""
+        """Read, create or renew the authority. A renewal keeps the key, so that clients still trust it."""
         self._folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         found = certificates.read(self._folder / "ca")
         if found is None or found.is_due(self._now()):

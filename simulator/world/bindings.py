@@ -19,7 +19,7 @@ Object = dict[str, Any]
 RBAC = "rbac.authorization.k8s.io"
 LABELS = {"app.kubernetes.io/managed-by": "slipway-simulated-eks"}
 _LOOK = ["get", "list", "watch"]
-# Policies that no role of Kubernetes' own is like (EKS User Guide, "Review access policy permissions").
+# Policies without an equivalent built-in Kubernetes role (EKS User Guide, "Review access policy permissions").
 _OWN_ROLES: dict[str, list[Object]] = {
     "AmazonEKSAdminViewPolicy": [{"apiGroups": ["*"], "resources": ["*"], "verbs": _LOOK}, {"nonResourceURLs": ["*"], "verbs": ["get"]}],
     "AmazonEKSSecretReaderPolicy": [{"apiGroups": [""], "resources": ["secrets"], "verbs": _LOOK}],
@@ -41,7 +41,7 @@ def not_enforced(cluster: Cluster) -> list[str]:
 
 
 def wanted(cluster: Cluster, namespaces: Iterable[str]) -> list[Object]:
-    """Roles and bindings for all policies that any entry has, in the namespaces that are there."""
+    """Return the roles and bindings for the policies of all entries, in the existing namespaces."""
     scopes = {(policy, scope) for policy, scope in _scopes(cluster) if _role(policy)}
     found = [_own_role(policy) for policy in sorted({policy for policy, _ in scopes} & _OWN_ROLES.keys())]
     found += [_binding("ClusterRoleBinding", policy, [_group(policy)]) for policy in sorted(policy for policy, scope in scopes if scope is None)]
@@ -61,7 +61,7 @@ def _scopes(cluster: Cluster) -> Iterable[tuple[str, str | None]]:
 
 
 def _role(policy: str) -> str:
-    """The ClusterRole that grants what the policy grants; "" if there is none."""
+    """Return the ClusterRole that is equivalent to the policy; "" if there is none."""
     return POLICIES.get(policy) or (_name(policy) if policy in _OWN_ROLES else "")
 
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The API of the real cluster: JSON over HTTP, with the credentials that the package kubernetes reads from a kubeconfig.
 
-The package's own client is not used: it discovers the kinds first, again for each that is not served, and controllers look for some of these every second.
+The package's own client is not used. It repeats its discovery for each kind that is not served, and controllers poll some such kinds every second.
 """
 
 from __future__ import annotations
@@ -25,21 +25,21 @@ from kubernetes.config import ConfigException, load_kube_config
 from simulator.world.errors import WorldError
 
 Object = dict[str, Any]
-MANAGER = "slipway"  # of fields; the roles' own, so that what both apply has one owner
+MANAGER = "slipway"  # the field manager; the roles use the same one, so that fields which both apply have one owner
 _APPLY, _MERGE, _JSON = "application/apply-patch+yaml", "application/merge-patch+json", "application/json"
 _CONNECT_SECONDS, _REQUEST_SECONDS = 5.0, 30.0
 _PAUSES = (0.2, 0.6)  # before a request is sent again
 _PAGE = 500
-_CONNECTIONS = 10  # that are kept
+_CONNECTIONS = 10  # the size of the connection pool
 _LOADING = threading.Lock()  # the package keeps the temporary files of all threads in one place
 
 
 class NotFoundError(WorldError):
-    """It does not exist (404 and nothing else)."""
+    """The object does not exist (status 404 only)."""
 
 
 class ConflictError(WorldError):
-    """Somebody else made or changed it meanwhile (409)."""
+    """Another client created or changed the object meanwhile (409)."""
 
 
 class _PassingError(WorldError):
@@ -66,7 +66,7 @@ NAMESPACE, DEPLOYMENT = Kind("v1", "Namespace"), Kind("apps/v1", "Deployment")
 
 
 class Cluster:
-    """Threads may share it. Every method raises WorldError if the cluster refuses, or does not answer."""
+    """A thread-safe client of the cluster. Every method raises WorldError if the cluster refuses or does not answer."""
 
     def __init__(self, kubeconfig: Path, sleep: Callable[[float], None] = time.sleep) -> None:
         self._access, self._sleep = _access(kubeconfig), sleep
@@ -76,7 +76,7 @@ class Cluster:
         self._until = math.inf
 
     def limit(self, seconds: float) -> None:
-        """End all requests from now on within this time; without a limit, each has 30 seconds."""
+        """Set a deadline for all further requests, ``seconds`` from now. Without one, each request has 30 seconds."""
         self._until = time.monotonic() + seconds
 
     def get(self, kind: Kind, namespace: str, name: str) -> Object | None:
@@ -153,7 +153,7 @@ class Cluster:
 
 
 class Connection:
-    """For a thread that asks every second: its connections are kept as long as the kubeconfig stays the same."""
+    """Caches a client, with its connections, for a thread that polls every second. A changed kubeconfig replaces the client."""
 
     def __init__(self) -> None:
         self._kept: tuple[int, Cluster] | None = None

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The access key of whoever works with the simulated AWS: made once, and known to nobody else."""
+"""The access key for users of the simulated AWS. It is generated once and is valid nowhere else."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ from simulator.corrections.sts import USER
 
 
 def ensure(file: Path) -> dict[str, str]:
-    """Secrets by id, out of a file as AWS's tools read it (AWS_SHARED_CREDENTIALS_FILE)."""
+    """Return the secret by key id from a credentials file in AWS's format (AWS_SHARED_CREDENTIALS_FILE). Generate a key if the file has none."""
     found = configparser.ConfigParser(interpolation=None)
     if file.exists():
         found.read(file)
     if not found.has_option("default", "aws_secret_access_key"):
-        # As long as AWS's, and recognizably of nobody.
+        # The key has the length of AWS's keys, and is recognizably fake.
         name = "AKIASIMULATED" + "".join(secrets.choice(string.ascii_uppercase + "234567") for _ in range(7))
         secret = secrets.token_urlsafe(30)
         files.write(file, f"[default]\naws_access_key_id = {name}\naws_secret_access_key = {secret}\n")
@@ -31,6 +31,6 @@ def ensure(file: Path) -> dict[str, str]:
 
 
 def introduce(simulator: Simulator) -> None:
-    """Have them in IAM, where whoever gives them rights looks for them."""
+    """Create the simulator's user in IAM, where code that grants it rights looks it up."""
     with simulator.lock:
         iam_backends[simulator.world.account_id]["aws"].create_user(region_name="us-east-1", user_name=USER)

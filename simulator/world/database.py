@@ -30,7 +30,7 @@ class RealRds(Rds):
     def _name(self, identifier: str) -> Name:
         return (self.current_account, self.region, identifier)
 
-    # -- time: nothing is done before the real server is
+    # -- time: an operation ends only when the real server is ready
 
     def _pass(self) -> None:
         super()._pass()

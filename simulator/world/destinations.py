@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where a connection to a name goes: to the simulator, to the registry in front of which it stands, to a place, or on to the real network."""
+"""Route a connection by host name: to the simulator, to the registry behind it, to a place, or to the real network."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ _HTTPS, _HTTP = 443, 80
 
 
 class NowhereError(Exception):
-    """Why nobody answers to a name, for who asked."""
+    """Nothing serves a host name. The message gives the client the reason."""
 
 
 @dataclass(frozen=True)
 class Destination:
-    """``ends_tls``: TLS ends with us, and what is behind speaks plainly. ``real``: it is the real network's."""
+    """A connection's target. ``ends_tls``: we terminate TLS, and the target speaks plain HTTP. ``real``: the target is on the real network."""
 
     address: tuple[str, int]
     ends_tls: bool = False
@@ -29,19 +29,19 @@ class Destination:
 
 class Finder(Protocol):
     def find(self, host: str, port: int) -> Destination:
-        """Raises NowhereError."""
+        """Return the destination of a host and port. Raises NowhereError."""
 
 
 @dataclass(frozen=True)
 class Destinations:
-    """``simulator`` and ``registry``: where each serves HTTP on this machine; no registry: None."""
+    """Finds destinations. ``simulator`` and ``registry``: their HTTP addresses on this machine; ``registry`` is None without a registry."""
 
     names: Names
     simulator: tuple[str, int]
     registry: tuple[str, int] | None = None
 
     def find(self, host: str, port: int) -> Destination:
-        """Raises NowhereError."""
+        """Return the destination of a host and port. Raises NowhereError."""
         host = host.lower().rstrip(".")
         if hosts.registry_of(host):
             if self.registry is None:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A name server for pods: what is the simulated AWS's is answered, everything else is asked of the machine's resolvers (RFC 1035, UDP and TCP)."""
+"""A name server for pods (RFC 1035, UDP and TCP). It answers for the simulated AWS, and forwards other queries to the machine's resolvers."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _MOST_UDP = 1232
 
 
 def machine_resolvers() -> list[tuple[str, int]]:
-    """Addresses and ports, as /etc/resolv.conf has them; none, if it has none."""
+    """Return the addresses and ports of the resolvers in /etc/resolv.conf, if any."""
     try:
         found = dns.resolver.Resolver()
     except dns.resolver.NoResolverConfiguration:
@@ -42,7 +42,7 @@ class Server:
     names: Names
     resolvers: Sequence[tuple[str, int]]
     report: Callable[[str], None] = field(default=lambda _: None)
-    seconds: float = 5.0  # that each resolver has
+    seconds: float = 5.0  # the timeout for each resolver
 
     async def answered(self, wire: bytes, udp: bool) -> bytes | None:
         """Return the response to a DNS message, or None if the input is not a message."""

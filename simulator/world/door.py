@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Kubernetes API of the real cluster, as somebody outside its VPC reaches it: only from addresses that the cluster's endpoint lets in.
+"""The real cluster's Kubernetes API for clients outside its VPC. It accepts only the addresses that the cluster's endpoint allows.
 
 EKS user guide, "Cluster API server endpoint": without public access, "all traffic to your cluster API server must come from within your cluster's VPC".
 """
@@ -20,7 +20,7 @@ from simulator.world.relay import connect, pump
 
 @dataclass(frozen=True)
 class Door:
-    """``outside``: the address that this machine has for AWS."""
+    """Relays allowed connections to the cluster. ``outside``: this machine's address as AWS sees it."""
 
     simulator: Simulator
     adopted: Adopted

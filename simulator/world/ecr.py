@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ECR's API about images: the answers come from the real registry, and moto is not asked what it holds."""
+"""ECR's image API, answered from the real registry instead of moto's state."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _PAGE = 100
 
 
 class RefusedError(ServiceException):
-    """An error that moto has no class for; moto looks up its model by the module that the class stands in."""
+    """An error that moto has no class for. moto finds an error's service model by the module of its class."""
 
 
 class RealEcr(EcrRules):
@@ -75,7 +75,7 @@ class RealEcr(EcrRules):
         return ActionResult({"imageIds": gone, "failures": failures})
 
     def put_image(self) -> ActionResult:
-        """A tag, mostly: "Retagging an image" of the user guide gets a manifest and puts it under another tag."""
+        """Store a manifest, usually to add a tag: the user guide's "Retagging an image" gets a manifest and puts it under another tag."""
         name, body, tag = self._repository(), self._get_param("imageManifest").encode(), self._get_param("imageTag")
         media_type = self._get_param("imageManifestMediaType") or json.loads(body).get("mediaType")
         digest = digest_of(body)
@@ -101,7 +101,7 @@ class RealEcr(EcrRules):
             self.images.remove(name, image)
         return answer
 
-    # -- what they share
+    # -- helpers
 
     def _repository(self) -> str:
         name = str(self._get_param("repositoryName"))
@@ -157,12 +157,12 @@ class RealEcr(EcrRules):
 
 
 def backend(images: Images) -> type[Backend]:
-    """The backend that asks this registry."""
+    """Return the ECR backend for this registry."""
     return type("RegistryEcr", (RealEcr,), {"images": images})
 
 
 def _find(images: Iterable[Image], wanted: Json) -> Image | None:
-    """By digest, by tag, or by both, and then both must fit."""
+    """Find an image by digest, by tag, or by both; then both must match."""
     digest, tag = wanted.get("imageDigest"), wanted.get("imageTag")
     fits = (image for image in images if digest in (None, image.digest) and (tag is None or tag in image.tags))
     return next(fits, None) if digest or tag else None

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Permissions of other accounts at ECR's registry: each request needs an action that the repository's policy allows them.
 
-ECR's API reference says of its operations which step of a push or pull each one is, and of ListImageReferrers that it needs ecr:BatchGetImage.
-Lists of tags need ecr:ListImages (https://github.com/containers/skopeo/pull/738). Policies of the caller's own account are not looked at.
+ECR's API reference maps its operations to the steps of a push or pull, and says that ListImageReferrers needs ecr:BatchGetImage. Listing tags needs
+ecr:ListImages (https://github.com/containers/skopeo/pull/738). Policies of the caller's own account are not checked.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _UPLOADS = {"POST": ("ecr:InitiateLayerUpload",), "PUT": ("ecr:UploadLayerPart",
 
 
 def actions(method: str, kind: str, rest: str) -> tuple[str, ...]:
-    """Return the actions that a request needs. ``kind`` and ``rest``: of its path, ``/v2/<repository>/<kind>/<rest>``."""
+    """Return the actions that a request needs. ``kind`` and ``rest`` come from its path, ``/v2/<repository>/<kind>/<rest>``."""
     if kind == "tags":
         return ("ecr:ListImages",)
     if kind in ("manifests", "referrers"):
@@ -31,7 +31,7 @@ def actions(method: str, kind: str, rest: str) -> tuple[str, ...]:
 
 
 def refusal(repository: Repository, token: Token, needed: Iterable[str]) -> str:
-    """Return why the token's owner may not do all of it, in the words that users of ECR quote; "" if that is allowed."""
+    """Return the refusal of the first action that the token's owner may not perform, as users of ECR quote it; "" if all are allowed."""
     return next((reason for each in needed if (reason := _refusal(repository, token, each))), "")
 
 

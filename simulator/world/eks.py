@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real cluster as that of a simulated EKS: CreateCluster takes over the one that a kubeconfig leads to, DeleteCluster only forgets it."""
+"""Back a simulated EKS cluster with a real one. CreateCluster takes over the cluster of a kubeconfig; DeleteCluster only forgets it."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Events of the real cluster, in which the simulated controllers say what they do."""
+"""Events in the real cluster, through which the simulated controllers report their work."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stands for the External Secrets Operator (external-secrets.io/v1, AWS Secrets Manager with Pod Identity): simulator/README.md says what it can.
+"""A stand-in for the External Secrets Operator (external-secrets.io/v1, AWS Secrets Manager with Pod Identity). simulator/README.md lists its features.
 
-Follows version 1.3 of it: published schema, conditions, reasons, messages, labels, annotations and field managers are its own.
+It follows the operator's version 1.3 in the published schema, conditions, reasons, messages, labels, annotations and field managers.
 """
 
 from __future__ import annotations
@@ -25,14 +25,14 @@ from simulator.world.threads import looking
 
 _EXTERNAL, *_STORES = (Kind(target.API_VERSION, name) for name in ("ExternalSecret", "SecretStore", "ClusterSecretStore"))
 _SECRET, _ACCOUNT, _POD = (Kind("v1", name) for name in ("Secret", "ServiceAccount", "Pod"))
-_MANAGER = "external-secrets"  # of the fields of a status
+_MANAGER = "external-secrets"  # the field manager of statuses
 FINALIZER = "externalsecrets.external-secrets.io/externalsecret-cleanup"
 _OPERATOR = ("external-secrets", "external-secrets")  # namespace and name of its service account, as its chart has them
 _SECONDS = 20.0
 
 
 class ExternalSecrets:
-    """``look()`` does what is due and gives the names of what it wrote; it is not for two threads."""
+    """The operator's stand-in. ``look()`` reconciles once and returns the names of the objects that it wrote. It is not thread-safe."""
 
     def __init__(self, simulator: Simulator, adopted: Adopted, report: Callable[[str], None]) -> None:
         self._simulator, self._adopted, self._report = simulator, adopted, report
@@ -42,16 +42,16 @@ class ExternalSecrets:
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """In a thread, about once a second."""
+        """Call ``look`` in a thread about once a second."""
         with looking(self.look, "external-secrets", lambda why: self._report(f"could not reconcile external secrets: {why}")):
             yield
 
     def parts(self) -> list[Part]:
-        """For the registry of parts."""
+        """Return this stand-in's entry for the registry of parts."""
         return [Part("External Secrets Operator", STAND_IN, "the simulator reads Secrets Manager in its place, with Pod Identity and its role's policies")]
 
     def look(self) -> list[str]:
-        """Raises WorldError if the cluster doesn't answer; the next look tries again."""
+        """Reconcile stores and ExternalSecrets once. Raises WorldError if the cluster doesn't answer; the next call tries again."""
         with self._simulator.lock:
             held = self._adopted.held
         if held is None:
@@ -82,7 +82,7 @@ class ExternalSecrets:
         before = store.get("status") or {}
         after = {**before, **({"capabilities": "ReadWrite"} if ready else {})}
         after["conditions"] = status.with_ready(before.get("conditions") or [], ready, reason, message, self._simulator.world.clock.now())
-        store["status"] = after  # what ExternalSecrets see of it in this same look
+        store["status"] = after  # so that ExternalSecrets see the new status in this same pass
         if after == before:
             return []
         self._event(cluster, store, reason, text, warning=not ready)
@@ -107,7 +107,7 @@ class ExternalSecrets:
             cluster.merge(manifest, {"metadata": {"finalizers": [*(metadata.get("finalizers") or []), FINALIZER]}})
         try:
             result = self._write(cluster, manifest, live, result, managed)
-        except ConflictError:  # somebody else was quicker: the next look sees what it did
+        except ConflictError:  # another client wrote first; the next pass sees its change
             return []
         after = result.status(manifest.get("status") or {}, metadata, scene.now)
         self._event(cluster, manifest, result.event_reason, result.text, warning=not result.ready)
@@ -116,7 +116,7 @@ class ExternalSecrets:
         return list(result.written)
 
     def _write(self, cluster: Cluster, manifest: Object, live: Object | None, result: Synced, managed: Mapping[tuple[str, str], Object]) -> Synced:
-        """The Secret as wanted, and none of those that it had under other names."""
+        """Write or delete the target Secret, and delete the Secrets that the ExternalSecret owned under other names."""
         space, name = str(manifest["metadata"]["namespace"]), str(manifest["metadata"]["name"])
         manager = target.manager_of(name)
         try:
@@ -157,7 +157,7 @@ class ExternalSecrets:
         return written
 
     def _event(self, cluster: Cluster, about: Object, reason: str, text: str, *, warning: bool) -> None:
-        """Once for each text: an event is where the operator says what its conditions don't."""
+        """Create an event, unless the object's last event had the same text. Events carry the details that the operator's conditions omit."""
         metadata = about["metadata"]
         key = str(metadata.get("uid"))
         if not text or self._told.get(key) == text:
@@ -166,7 +166,7 @@ class ExternalSecrets:
         if warning:
             self._report(f"{about['kind']} {metadata.get('namespace', '')}/{metadata['name']}: {text}".replace(" /", " "))
         moment = self._simulator.world.clock.now()
-        with contextlib.suppress(WorldError):  # a namespace that is on its way out takes none
+        with contextlib.suppress(WorldError):  # a terminating namespace accepts no events
             cluster.create(event(about, "external-secrets", reason, text, warning=warning, moment=moment))
 
 

@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 from simulator.world.upstream import Upstream
 
 _CHUNK = 1 << 16
-# Of one connection only (RFC 9110 §7.6.1), or ours.
+# Hop-by-hop headers (RFC 9110 §7.6.1), and headers that we set ourselves.
 _OWN = {"host", "authorization", "connection", "keep-alive", "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade", "expect"}
 
 
@@ -53,7 +53,7 @@ def _exactly(source: BufferedIOBase, size: int) -> Iterator[bytes]:
 
 
 def _chunks(source: BufferedIOBase) -> Iterator[bytes]:
-    """RFC 9112 §7.1."""
+    """Decode a chunked body (RFC 9112 §7.1)."""
     while True:
         size = int(source.readline(1024).partition(b";")[0], 16)
         if size == 0:

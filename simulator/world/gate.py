@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""TLS for those who have no proxy: pods that were told an address by our DNS. The name that they ask for (SNI, RFC 6066 §3) says where they want to go."""
+"""A TLS listener for clients without a proxy: pods that got its address from our DNS. The server name (SNI, RFC 6066 §3) selects the destination."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ PORT = 443
 
 @dataclass
 class Gate:
-    """Nothing goes on to the real network from here."""
+    """Serves AWS's host names only. It never forwards to the real network."""
 
     destinations: Destinations
     authority: Authority

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which host names are AWS's."""
+"""Recognize AWS's host names."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import botocore.session
 _REGISTRY = re.compile(
     r"(?P<account>\d{12})\.dkr[.-]ecr(?:-fips)?\.(?P<region>[a-z]{2}(?:-[a-z]+)+-\d)\.(?:amazonaws\.(?:com(?:\.cn)?|eu)|on\.(?:aws|amazonwebservices\.com\.cn))"
 )
-_BESIDE = ("on.aws", "on.amazonwebservices.com.cn")  # botocore's models don't have them: registries, functions
+_BESIDE = ("on.aws", "on.amazonwebservices.com.cn")  # suffixes of registries and functions, which botocore's models lack
 
 
 @dataclass(frozen=True)
@@ -26,12 +26,12 @@ class Registry:
 
 
 def is_aws(host: str) -> bool:
-    """Whether a name belongs to AWS: a run against a simulated AWS never reaches the real one, not even for a service that nobody knows."""
+    """Return whether a name belongs to AWS. A run against a simulated AWS must never reach the real one, even for an unknown service."""
     return host.lower().rstrip(".").endswith(_suffixes())
 
 
 def is_instance(host: str) -> bool:
-    """Whether it is the name of a database or a load balancer, and not of an API: those have no names like these."""
+    """Return whether the name is that of a database or a load balancer. No API has such a name."""
     return host.lower().rstrip(".").endswith((".rds.amazonaws.com", ".elb.amazonaws.com"))
 
 
@@ -47,7 +47,7 @@ def registry_of(host: str) -> Registry | None:
 
 @cache
 def _suffixes() -> tuple[str, ...]:
-    """Of every partition, with those of FIPS and dual-stack endpoints, out of what botocore resolves its endpoints with."""
+    """Return the DNS suffixes of all partitions, including FIPS and dual-stack ones, from botocore's endpoint data."""
     loader = botocore.session.get_session().get_component("data_loader")
     found = set(_BESIDE)
     for partition in loader.load_data("endpoints")["partitions"]:

@@ -61,17 +61,17 @@ class _Kept:
 
 
 class Images:
-    """``now``: of the simulated AWS. Threads may share it."""
+    """A thread-safe view of the registry's images. ``now``: the simulator's clock."""
 
     def __init__(self, upstream: Upstream, file: Path, now: Callable[[], datetime]) -> None:
         self.upstream = upstream
-        self.pushing = threading.Lock()  # held while it is decided whether a tag may be set, and until it is
+        self.pushing = threading.Lock()  # held from the check that a tag may be set until it is set
         self._file, self._now, self._lock = file, now, threading.RLock()
         content = json.loads(file.read_text()) if file.exists() else {}
         self._kept = {repository: _Kept(**each) for repository, each in content.items()}
 
     def noted(self, repository: str, target: str, digest: str) -> None:
-        """A manifest was pushed, as ``target``: a tag or its digest."""
+        """Record the push of a manifest. ``target``: its tag or digest."""
         with self._lock:
             kept = self._kept.setdefault(repository, _Kept())
             kept.pushed[digest] = self._now().isoformat()
@@ -91,11 +91,11 @@ class Images:
         return found is not None and not self.deleted(repository, found.digest)
 
     def find(self, repository: str, target: str) -> Image | None:
-        """By tag or digest. It has all its tags."""
+        """Find an image, with all its tags, by tag or digest."""
         return next((image for image in self.all(repository) if target == image.digest or target in image.tags), None)
 
     def all(self, repository: str) -> list[Image]:
-        """The oldest first. Raises WorldError if the registry doesn't answer."""
+        """Return the repository's images, oldest first. Raises WorldError if the registry doesn't answer."""
         with self._lock:
             kept = self._kept.setdefault(repository, _Kept())
             pushed, gone = dict(kept.pushed), set(kept.gone)

@@ -9,7 +9,7 @@ from typing import Any
 
 
 def selected(selector: Mapping[str, Any], labels: Mapping[str, str]) -> bool:
-    """An empty selector selects everything."""
+    """Return whether the selector matches the labels. An empty selector matches everything."""
     wanted = selector.get("matchLabels") or {}
     return wanted.items() <= labels.items() and all(_expression(each, labels) for each in selector.get("matchExpressions") or ())
 

@@ -15,16 +15,16 @@ from simulator.world.destinations import NowhereError
 
 
 def proxy_of(scheme: str, address: tuple[str, int], environment: Mapping[str, str]) -> SplitResult | None:
-    """Return the proxy for a host and port; None if they are reached directly, as this machine itself always is.
+    """Return the proxy for a host and port; None for a direct connection. This machine itself is always reached directly.
 
-    ``environment``: as urllib.request.getproxies_environment() gives it. Raises NowhereError for what is no HTTP proxy.
+    ``environment``: the result of urllib.request.getproxies_environment(). Raises NowhereError if the configured proxy is not an HTTP proxy.
     """
     given = environment.get(scheme, "")
     if not given or _is_direct(address, environment):
         return None
     found = urlsplit(given if "//" in given else f"//{given}", "http")
     if found.scheme != "http" or not found.hostname:
-        # Without the address: it may hold a password.
+        # The message omits the address, which may hold a password.
         raise NowhereError(f"{scheme}_proxy is not the address of an HTTP proxy; write it as http://host:port")
     return found
 
@@ -38,7 +38,7 @@ def credentials(proxy: SplitResult) -> dict[str, str]:
 
 
 def _is_direct(address: tuple[str, int], environment: Mapping[str, str]) -> bool:
-    """Whether no_proxy covers the host, as curl reads it: by a domain, an address, or a range of addresses, which urllib doesn't know."""
+    """Return whether no_proxy covers the host, as curl reads it: by domain, address or address range. urllib does not support ranges."""
     host, port = address
     if f".{host}".endswith(".localhost") or proxy_bypass(f"{host}:{port}", environment):
         return True

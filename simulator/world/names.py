@@ -15,12 +15,12 @@ from simulator.world import hosts
 from simulator.world.places import Place, Places
 
 TTL = 5
-_CHAIN = 8  # as many names may lead to each other
+_CHAIN = 8  # the maximum length of a chain of names
 
 
 @dataclass(frozen=True)
 class Record:
-    """``value``: as a zone file has it."""
+    """A DNS record. ``value``: in the format of a zone file."""
 
     name: str
     type: str
@@ -116,15 +116,15 @@ class Names:
 
 
 def _plain(record: Any) -> tuple[str, str, list[str], int, str]:
-    """Name, type, values, seconds and the alias's target of a record set of moto's."""
+    """Return the name, type, values, TTL and alias target of one of moto's record sets."""
     name = str(record.name).rstrip(".").lower().replace("\\052", "*")
     target = str((record.alias_target or {}).get("DNSName", "")).rstrip(".")
-    values = [str(value["Value"] if isinstance(value, dict) else value) for value in record.records or ()]  # moto's own SOA is written otherwise
+    values = [str(value["Value"] if isinstance(value, dict) else value) for value in record.records or ()]  # moto's own SOA record has another format
     return name, str(record.type), values, int(record.ttl or TTL), target
 
 
 def _answer_of(zone: str, records: list[tuple[str, str, list[str], int, str]], name: str, kind: str) -> Answer:
-    """Route 53, "Supported DNS record types": the name itself, else a star in place of its first labels (RFC 4592)."""
+    """Answer from a zone's records: match the name itself, else a wildcard (RFC 4592; Route 53, "Supported DNS record types")."""
     below = [name, *(f"*.{name.split('.', number)[number]}" for number in range(1, name.count(".") + 1))]
     owner = next((each for each in below if any(record[0] == each for record in records)), "")
     if not owner:

@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nodes of EKS Auto Mode: a cluster begins with one, and gets another some time after a pod found no place.
+"""The nodes of EKS Auto Mode: a cluster begins with one node, and gets another some time after a pod is unschedulable.
 
-The embedded cluster has all its nodes from the beginning. Of those that AWS would not have started yet, the scheduler knows no zone, and gives them no pods.
-Nothing else is simulated: nodes have the size of this machine, and none is removed because it is hardly used.
+The embedded cluster has all its nodes from the start. Nodes that AWS would not have started yet are cordoned and have no zone label. Nothing else is simulated:
+nodes have the size of this machine, and underused nodes are not removed.
 """
 
 from __future__ import annotations
@@ -21,10 +21,10 @@ from simulator.world.threads import looking
 NODE, POD = Kind("v1", "Node"), Kind("v1", "Pod")
 ZONE = "topology.kubernetes.io/zone"
 LATER = "simulated-auto-mode/zone"
-"""The annotation of a node that is not there yet: its zone."""
+"""The annotation that keeps the zone of a node that has not joined yet."""
 
 STARTING = 20.0
-"""Seconds from a pod without a place to its new node. A node of AWS's example took 30, and the event came after one second:
+"""Seconds from an unschedulable pod to its new node. A node of AWS's example took 30, and the event came after one second:
 https://docs.aws.amazon.com/eks/latest/userguide/ml-inference-load-serve-model-vllm.html
 """
 SETTLING = 12.0
@@ -50,24 +50,24 @@ POOLS: Object = {
 
 
 class Nodes:
-    """``look()`` is not for two threads. ``clock``: seconds; pods live in real time, whatever the speed of the simulator."""
+    """Adds nodes for waiting pods. ``look()`` is not thread-safe. ``clock``: real seconds, because pods ignore the simulator's speed."""
 
     def __init__(self, simulator: Simulator, adopted: Adopted, report: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> None:
         self._simulator, self._adopted, self._report, self._clock = simulator, adopted, report, clock
         self._connection = Connection()
         self._held: Held | None = None
-        self._comes: float | None = None  # when the node is there that was ordered last
+        self._comes: float | None = None  # the time at which the last ordered node joins
         self._settled = 0.0
-        self._told: set[str] = set()  # UIDs of the pods that know of a node to come
+        self._told: set[str] = set()  # UIDs of the pods that got an event about a coming node
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """In a thread, about once a second."""
+        """Call ``look`` in a thread about once a second."""
         with looking(self.look, "nodes", lambda why: self._report(f"could not provide nodes for pods yet: {why}")):
             yield
 
     def look(self) -> None:
-        """Raises WorldError if the cluster doesn't answer; the next look tries again."""
+        """Reconcile the nodes once. Raises WorldError if the cluster doesn't answer; the next call tries again."""
         with self._simulator.lock:
             held = self._adopted.held
             pools = (held[1].shown.get("computeConfig") or {}).get("nodePools") if held else None
@@ -85,7 +85,7 @@ class Nodes:
             self._grow(cluster, later[0])
 
     def _begin(self, cluster: Cluster, nodes: Sequence[Object]) -> None:
-        """Leave the first node that has a zone; the others come later."""
+        """Keep the first node that has a zone, and cordon the others until they are needed."""
         cluster.apply(POOLS)
         self._comes, self._settled = None, 0.0
         workers = [node for node in nodes if zone_of(node)]

@@ -44,7 +44,7 @@ class Parts:
 
 
 def summary(parts: Iterable[Part]) -> list[str]:
-    """Lines for a terminal: the states, and below each its parts."""
+    """Format the parts as lines for a terminal, grouped by state."""
     found = list(parts)
     width = max((len(part.name) for part in found), default=0)
     lines = []

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the things are that names of AWS stand for: the database behind RDS's names, the gateway behind those of load balancers."""
+"""Places: the real addresses behind AWS's host names, such as the database behind an RDS name or the gateway behind a load balancer's."""
 
 from __future__ import annotations
 
@@ -14,8 +14,10 @@ from typing import Any
 
 @dataclass(frozen=True)
 class Place:
-    """``address``: of IPv4, what DNS answers. ``ports``: which port stands for one that is asked for, as "port" or "host:port" for who comes by the proxy;
-    one that is not among them is asked for as it is."""
+    """The target of a host name. ``address``: the IPv4 address that DNS answers.
+
+    ``ports``: maps a requested port to "port" or "host:port", for clients of the proxy. Other ports stay unchanged.
+    """
 
     address: str
     ports: Mapping[int, str] = field(default_factory=dict)
@@ -26,7 +28,7 @@ class Place:
 
 
 def read(document: Any) -> Place:
-    """From JSON: {"address": "10.89.0.1", "ports": {"443": "127.0.0.1:8443"}}. Raises ValueError."""
+    """Read a place from JSON: {"address": "10.89.0.1", "ports": {"443": "127.0.0.1:8443"}}. Raises ValueError."""
     if not isinstance(document, dict) or not {"address"} <= document.keys() <= {"address", "ports"}:
         raise ValueError('a place must be {"address": an IPv4 address, "ports": {"443": "8443" or "host:8443"}}')
     place = Place(str(ipaddress.IPv4Address(document["address"])), {int(port): str(to) for port, to in (document.get("ports") or {}).items()})
@@ -36,7 +38,7 @@ def read(document: Any) -> Place:
 
 
 class Places:
-    """By name or by pattern of names ("*.rds.amazonaws.com"; a star stands for dots, too); a name wins over patterns, the longest pattern over others."""
+    """Places by name or pattern ("*.rds.amazonaws.com"; a star also matches dots). An exact name wins, and then the longest pattern."""
 
     def __init__(self, given: Mapping[str, Place] | None = None) -> None:
         self._lock = threading.Lock()

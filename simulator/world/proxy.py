@@ -48,7 +48,7 @@ class Proxy:
         try:
             await self._serve(client)
         except (asyncio.IncompleteReadError, asyncio.LimitOverrunError, TimeoutError, OSError):
-            pass  # whoever asked is gone, or speaks no HTTP
+            pass  # the client is gone, or does not speak HTTP
         except NowhereError as error:
             self.traffic.problem(str(error))
             await _refuse(writer, "502 Bad Gateway", str(error))
@@ -78,7 +78,7 @@ class Proxy:
         try:
             context = await asyncio.to_thread(self.authority.context, host) if destination.ends_tls else None
             if context:
-                cast(asyncio.Transport, client[1].transport).pause_reading()  # what the client says next is TLS: it must not be read before TLS is there
+                cast(asyncio.Transport, client[1].transport).pause_reading()  # the client's next bytes are TLS: don't read them before start_tls
             client[1].write(b"HTTP/1.1 200 Connection established\r\n\r\n")
             if context:
                 await client[1].start_tls(context, ssl_handshake_timeout=_HEAD_SECONDS)

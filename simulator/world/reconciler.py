@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps the bindings of access policies in the real cluster as EKS's entries want them."""
+"""Keep the real cluster's bindings of access policies in line with EKS's access entries."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from simulator.world.threads import looking
 
 _KINDS = [Kind(f"{bindings.RBAC}/v1", name) for name in ("ClusterRole", "ClusterRoleBinding", "RoleBinding")]
 _SELECTOR = ",".join(f"{name}={value}" for name, value in bindings.LABELS.items())
-_AGAIN = 15  # looks, after which the cluster is compared though no entry has changed: somebody may have changed it, or made a namespace
+_AGAIN = 15  # passes between comparisons while no entry changes: somebody may have changed the cluster or created a namespace
 _SECONDS = 20.0
 
 
 class Reconciler:
-    """``look()`` does what is due, and gives the names of what it wrote; it is not for two threads."""
+    """Reconciles the bindings. ``look()`` runs once and returns the names of the objects that it wrote. It is not thread-safe."""
 
     def __init__(self, simulator: Simulator, adopted: Adopted, report: Callable[[str], None]) -> None:
         self._simulator, self._adopted, self._report = simulator, adopted, report
@@ -30,15 +30,15 @@ class Reconciler:
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """In a thread, about once a second."""
+        """Call ``look`` in a thread about once a second."""
         with looking(self.look, "entries", lambda why: self._report(f"access entries are not in the cluster yet: {why}")):
             yield
 
     def look(self) -> list[str]:
-        """Raises WorldError if the cluster doesn't answer; the next look tries again."""
+        """Reconcile the bindings if that is due. Raises WorldError if the cluster doesn't answer; the next call tries again."""
         with self._simulator.lock:
             held = self._adopted.held
-            # As they are everywhere: where they hold is found out when the cluster is asked.
+            # Copy the policies without resolving their namespaces; _reconcile asks the cluster for those.
             entries = None if held is None else {arn: [dict(each) for each in found.values()] for arn, found in held[1].policies.items()}
         self._looks += 1
         if (entries == self._done and self._looks % _AGAIN) or (entries is None and self._done is None):

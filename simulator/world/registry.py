@@ -34,8 +34,10 @@ _READ = ("GET", "HEAD")
 
 @dataclass(frozen=True)
 class Front:
-    """``anonymous``: for nodes, whose right to pull is that of their role: they need no token, and may only read. ``others``: the image that stands for
-    one of another registry, "repository@digest" by "host/name", whatever tag is asked for."""
+    """The configuration of a registry endpoint. ``anonymous``: for nodes, which pull by right of their role; they need no token and may only read.
+
+    ``others``: substitutes for images of other registries, as "host/name" -> "repository@digest", whatever tag is requested.
+    """
 
     repositories: Repositories
     images: Images
@@ -157,7 +159,7 @@ class _Handler(BaseHTTPRequestHandler):
                 images.noted(repository.name, target, target if ":" in target else digest_of(body))
 
     def _referrers(self, repository: str, digest: str) -> None:
-        """OCI distribution specification 1.1, "Listing Referrers": ECR has it, whatever the registry behind has."""
+        """List referrers (OCI distribution specification 1.1, "Listing Referrers"). ECR supports this, even if the backing registry does not."""
         wanted = parse_qs(urlsplit(self.path).query).get("artifactType")
         found = [image for image in self.front.images.all(repository) if image.subject == digest and (not wanted or image.artifact_type in wanted)]
         listed = [
@@ -182,7 +184,7 @@ class _Handler(BaseHTTPRequestHandler):
         self._answer(status, json.dumps({"errors": [{"code": code, "message": message}]}).encode())
 
     def _answer(self, status: int, body: bytes, headers: Mapping[str, str] | None = None) -> None:
-        self.close_connection = self.close_connection or self._unread  # what was not read would be taken for the next request
+        self.close_connection = self.close_connection or self._unread  # an unread body would be parsed as the next request
         given = {"Content-Type": "application/json; charset=utf-8", "Docker-Distribution-Api-Version": "registry/2.0", **(headers or {})}
         self.send_response(status)
         for name, value in {**given, "Content-Length": str(len(body)), **({"Connection": "close"} if self.close_connection else {})}.items():
@@ -193,7 +195,7 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 def overwritten(repository: str, tag: str) -> str:
-    """ECR's words; in its own API they belong to ImageTagAlreadyExistsException."""
+    """Return ECR's message for an immutable tag. ECR's own API uses it in ImageTagAlreadyExistsException."""
     return f"The image tag '{tag}' already exists in the '{repository}' repository and cannot be overwritten because the tag is immutable."
 
 

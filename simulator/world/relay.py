@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Bytes between two connections, and a thread of asyncio for all that waits for them."""
+"""Relay bytes between two connections, and run the asyncio thread that serves them."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Traffic:
 
 
 async def connect(address: tuple[str, int]) -> Stream:
-    """Raises OSError, after some seconds TimeoutError."""
+    """Open a TCP connection. Raises OSError, or TimeoutError after CONNECT_SECONDS."""
     return await asyncio.wait_for(asyncio.open_connection(*address), CONNECT_SECONDS)
 
 
@@ -57,7 +57,7 @@ async def pump(client: Stream, server: Stream, passed: Passed | None = None) -> 
         with contextlib.suppress(OSError, RuntimeError):
             if target.can_write_eof():
                 target.write_eof()
-            else:  # TLS knows no half of a connection
+            else:  # TLS can't half-close a connection
                 target.close()
 
     try:
@@ -68,7 +68,7 @@ async def pump(client: Stream, server: Stream, passed: Passed | None = None) -> 
 
 
 class Loop:
-    """asyncio in a thread, until ``with`` ends; connections that are open then are broken off."""
+    """An asyncio loop in a thread. Leaving ``with`` stops it and aborts open connections."""
 
     def __init__(self) -> None:
         self._loop = asyncio.new_event_loop()
@@ -91,15 +91,15 @@ class Loop:
 
     @contextlib.contextmanager
     def serving(self, handle: Any, host: str, port: int, **options: Any) -> Iterator[int]:
-        """A server of connections; gives its port. ``handle(reader, writer)``: a coroutine."""
+        """Serve TCP connections and yield the port. ``handle(reader, writer)``: a coroutine."""
 
         async def held(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-            # asyncio itself forgets who serves a connection when its client is gone, while the answer to that client is still waited for.
+            # Keep a reference to the task: asyncio drops its own when the client disconnects, even while the task still awaits the answer.
             task = asyncio.current_task()
             self._held.add(task)
             try:
                 await handle(reader, writer)
-            except asyncio.CancelledError:  # the end of all; asyncio would print it
+            except asyncio.CancelledError:  # the loop is shutting down; asyncio would print this error
                 writer.transport.abort()
             finally:
                 self._held.discard(task)
@@ -112,7 +112,7 @@ class Loop:
 
     @contextlib.contextmanager
     def datagrams(self, protocol: Any, host: str, port: int) -> Iterator[int]:
-        """A server of UDP; gives its port. ``protocol()``: of asyncio."""
+        """Serve UDP and yield the port. ``protocol()``: returns an asyncio protocol."""
         transport, _ = self.call(self._loop.create_datagram_endpoint(protocol, local_addr=(host, port)))
         try:
             yield int(transport.get_extra_info("sockname")[1])

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The repositories of the simulated ECR, as its registry has to know them."""
+"""The repositories and tokens of the simulated ECR, as its registry needs them."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Repository:
     policy: str = ""
 
     def immutable(self, tag: str) -> bool:
-        """Whether the tag stays where it is (ECR User Guide, "Preventing image tags from being overwritten")."""
+        """Return whether the tag is immutable (ECR User Guide, "Preventing image tags from being overwritten")."""
         excluded = any(_fits(pattern, tag) for pattern in self.filters)
         return {"IMMUTABLE": True, "IMMUTABLE_WITH_EXCLUSION": not excluded, "MUTABLE_WITH_EXCLUSION": excluded}.get(self.mutability, False)
 
@@ -62,7 +62,7 @@ class Repositories:
             return sorted(ecr_backends[registry.account][registry.region].repositories)
 
     def entry(self, region: str, authorization: str) -> tuple[Entry, Token | None]:
-        """Return whether the header Authorization lets somebody in, and its token. It is Basic, with the user AWS and a token of GetAuthorizationToken."""
+        """Check an Authorization header, and return the result and its token. The header is Basic, with user AWS and a token of GetAuthorizationToken."""
         token = _password(authorization)
         with self._simulator.lock:
             world = self._simulator.world
@@ -74,7 +74,7 @@ class Repositories:
 
 
 def of_moto(found: Any, account: str) -> Repository:
-    """``found``: moto's."""
+    """Convert one of moto's repositories."""
     filters = tuple(str(each["filter"]) for each in found.image_tag_mutability_exclusion_filters or ())
     mutability = str(getattr(found.image_tag_mutability, "value", found.image_tag_mutability))
     return Repository(account, str(found.name), mutability, filters, str(found.arn), str(found.policy or ""))

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A simulator with its world around it: everything that listens, from its start to its end."""
+"""Start and stop a simulator with all the servers of its world."""
 
 from __future__ import annotations
 
@@ -48,9 +48,9 @@ _TAKEN = (errno.EADDRINUSE, errno.EACCES)
 
 @dataclass(frozen=True)
 class State:
-    """The content of state.json. ``environment``: of a run that shall meet this AWS; nothing in it is secret.
+    """The content of state.json. ``environment``: the variables for a run against this AWS; none of them is secret.
 
-    ``ports``: by what listens there; proxy and simulator on 127.0.0.1, all others on ``address``. ``webhook_file``: for kind_token_webhook.
+    ``ports``: by server name. The proxy, the simulator and the door listen on 127.0.0.1, all others on ``address``. ``webhook_file``: for kind_token_webhook.
     """
 
     ready: bool
@@ -67,7 +67,7 @@ class State:
 
 
 class _World:
-    """The parts, as they come to be: each one leaves with the stack."""
+    """Starts the parts of a world. Closing the stack stops them."""
 
     def __init__(self, simulator: Simulator, folder: Path, settings: Settings, stack: ExitStack) -> None:
         self.simulator, self.folder, self.settings, self.stack = simulator, folder, settings, stack
@@ -86,7 +86,7 @@ class _World:
         self.loop = stack.enter_context(Loop())
 
     def listen(self, name: str, opened: Callable[[int], AbstractContextManager[Any]]) -> Any:
-        """The port of the settings, or that of the last time if it is free, or any."""
+        """Start a server on the port from the settings. Without one, use its previous port if that is free, else any."""
         given = self.settings.ports.get(name, 0)
         for port in dict.fromkeys((given or self.before.get(name, 0), given)):
             try:
@@ -135,7 +135,7 @@ class _World:
         self.parts.add(found.parts)
 
     def _cluster(self) -> None:
-        """With no real cluster EKS's are made up, as without a world."""
+        """Attach the real cluster and start its controllers. Without one, EKS clusters exist in the API only, as without a world."""
         if not self.settings.kubeconfig:
             return
         adopted = eks.Adopted(self.simulator, Path(self.settings.kubeconfig))
@@ -171,7 +171,7 @@ class _World:
 
     @contextmanager
     def _dns(self, names: dns.Server, port: int) -> Iterator[int]:
-        """UDP and TCP have the same port."""
+        """Serve DNS over UDP and TCP on the same port, and yield the port."""
         with self.loop.serving(names.tcp, self.settings.address, port) as found, self.loop.datagrams(names.udp, self.settings.address, found):
             yield found
 
@@ -194,7 +194,7 @@ class _World:
 
 @contextmanager
 def running(simulator: Simulator, folder: Path, settings: Settings) -> Iterator[State]:
-    """The state stands in ``folder``/state.json when everything answers, and says that it is not ready any more when the end comes."""
+    """Run the world and yield its state. Write ``folder``/state.json once everything answers, and mark it as not ready on exit."""
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     with ExitStack() as stack:
         world = _World(simulator, folder, settings, stack)
@@ -223,5 +223,5 @@ def _write(file: Path, content: Mapping[str, Any]) -> None:
 
 
 def _port(found: str) -> int:
-    """Of a URL, or a port alone."""
+    """Return the port of a URL or of a bare port number."""
     return int(found.rpartition(":")[2])

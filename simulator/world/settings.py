@@ -58,7 +58,7 @@ class Settings:
 
 
 def read(file: Path) -> Settings:
-    """Raises SettingsError."""
+    """Read and validate the settings; return the defaults if the file is missing. Raises SettingsError."""
     if not file.exists():
         return Settings()
     try:

@@ -33,9 +33,9 @@ class Manifest:
 
 @dataclass(frozen=True)
 class Upstream:
-    """``url``: http(s)://host:port. ``auth_file``: in the format of Docker's config.json; read at each use, for it may come later.
+    """A client of the registry. ``url``: http(s)://host:port. ``auth_file``: like Docker's config.json; read at each use, as it may appear later.
 
-    Methods that ask for something raise WorldError if the registry refuses, or does not answer.
+    Methods that send a request raise WorldError if the registry refuses or does not answer.
     """
 
     url: str
@@ -75,7 +75,7 @@ class Upstream:
             raise WorldError(f"{self.url} rejected the manifest for {repository}")
 
     def delete_manifest(self, repository: str, digest: str) -> None:
-        """Delete a manifest if the registry lets anybody delete."""
+        """Delete a manifest if the registry allows deletion."""
         with contextlib.suppress(WorldError):
             self._ask("DELETE", f"/v2/{repository}/manifests/{digest}")
 

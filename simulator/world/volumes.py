@@ -25,9 +25,9 @@ from simulator.world.threads import looking
 
 CLASS, CLAIM, VOLUME = Kind("storage.k8s.io/v1", "StorageClass"), Kind("v1", "PersistentVolumeClaim"), Kind("v1", "PersistentVolume")
 ON_NODES = "/var/lib/slipway/volumes"
-"""Where the embedded cluster's nodes have the folder."""
+"""The folder's path on the embedded cluster's nodes."""
 
-EBS = ("ebs.csi.eks.amazonaws.com", "ebs.csi.aws.com")  # of Auto Mode, and of the add-on
+EBS = ("ebs.csi.eks.amazonaws.com", "ebs.csi.aws.com")  # the drivers of Auto Mode and of the add-on
 EFS = "efs.csi.aws.com"
 
 # Annotations of the scheduler and of external provisioners: https://kubernetes.io/docs/reference/labels-annotations-taints/
@@ -35,25 +35,25 @@ _CHOSEN, _PROVISIONER = "volume.kubernetes.io/selected-node", "pv.kubernetes.io/
 
 
 class Volumes:
-    """``folder``: the host's side of ON_NODES. ``definitions``: a folder with the kinds of snapshots; None: the cluster has them.
+    """Provisions volumes for claims. ``look()`` is not thread-safe.
 
-    ``look()`` is not for two threads.
+    ``folder``: the host's side of ON_NODES. ``definitions``: a folder with the definitions of the snapshot kinds; None if the cluster has them.
     """
 
     def __init__(self, simulator: Simulator, adopted: Adopted, folder: Path, definitions: Path | None, report: Callable[[str], None]) -> None:
         self._simulator, self._adopted, self._folder, self._report = simulator, adopted, folder, report
         self._connection = Connection()
         self._definitions = definitions
-        self._told: set[str] = set()  # UIDs of the claims that know why they wait
+        self._told: set[str] = set()  # UIDs of the claims that got an event about their refusal
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """In a thread, about once a second."""
+        """Call ``look`` in a thread about once a second."""
         with looking(self.look, "volumes", lambda why: self._report(f"could not provide volumes for pods yet: {why}")):
             yield
 
     def look(self) -> None:
-        """Raises WorldError if the cluster doesn't answer; the next look tries again."""
+        """Provision and delete volumes once. Raises WorldError if the cluster doesn't answer; the next call tries again."""
         with self._simulator.lock:
             held = self._adopted.held
         if held is None:
@@ -98,7 +98,7 @@ class Volumes:
             if not snapshot:
                 return
             snapshots.fill(self._folder / snapshot, folder)
-        # Like a new disk it belongs to root; the kubelet gives it to the pod's group.
+        # Like a new disk, the folder belongs to root; the kubelet gives it to the pod's group.
         folder.mkdir(mode=0o770, parents=True, exist_ok=True)
         try:
             cluster.create(volume)

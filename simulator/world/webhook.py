@@ -36,7 +36,7 @@ Json = dict[str, Any]
 
 
 class Authenticator:
-    """``now``: real time, which is what tokens are made with. ``keys``: secrets of access keys that nobody made in IAM, by their ids.
+    """Reviews tokens. ``now``: real time, which clients sign tokens with. ``keys``: the secrets of access keys not created in IAM, by key id.
 
     ``endpoints``: addresses of STS besides AWS's own, which a token may be signed for.
     """
@@ -45,7 +45,7 @@ class Authenticator:
         self._simulator, self._adopted, self._now, self._keys, self._endpoints = simulator, adopted, now, keys, endpoints
 
     def review(self, token: str) -> Json:
-        """The status of a TokenReview. It says why a token is not good, and nothing of the token."""
+        """Return the status of a TokenReview. A refusal gives the reason, and no secret part of the token."""
         with self._simulator.lock:
             held = self._adopted.held
             if held is None:
@@ -71,13 +71,13 @@ class Authenticator:
 
 @contextmanager
 def serving(authenticator: Authenticator, address: str, port: int, context: ssl.SSLContext) -> Iterator[int]:
-    """Gives the port."""
+    """Serve the webhook and yield the port."""
     with Server.running((address, port), type("Handler", (_Handler,), {"authenticator": authenticator}), context) as number:
         yield number
 
 
 def write_kubeconfig(file: Path, url: str, authority: Path) -> None:
-    """How the API server reaches us (its option authentication-token-webhook-config-file)."""
+    """Write the kubeconfig with which the API server reaches the webhook (its option authentication-token-webhook-config-file)."""
     data = base64.b64encode(authority.read_bytes()).decode()
     document = {
         "apiVersion": "v1",

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Application Load Balancers of a simulated AWS: Gateways of EKS Auto Mode's class get one that the API shows and that really serves."""
+"""The Application Load Balancers of a simulated AWS. Each Gateway of EKS Auto Mode's class gets one that appears in the API and serves requests."""
 
 from __future__ import annotations
 

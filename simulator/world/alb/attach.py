@@ -1,8 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which routes a Gateway takes, and why it does not take the others: what the status of a route says, and how many each listener has.
+"""Decide which routes attach to a Gateway, and why the others do not. This gives each route's status and each listener's number of routes.
 
-Source: Gateway API v1, ParentReference, AllowedRoutes, RouteConditionReason; what an ALB can't do: guide of the AWS Load Balancer Controller, "l7gateway".
+Source: Gateway API v1, ParentReference, AllowedRoutes, RouteConditionReason. For the limits of an ALB: guide of the AWS Load Balancer Controller, "l7gateway".
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class Parent:
 
 
 def attach(snapshot: Snapshot, gateway: Object) -> tuple[list[Attached], dict[tuple[str, str], list[Parent]]]:
-    """The routes that are attached, and by route what is said to it."""
+    """Return the attached routes, and the Gateway's answers by route."""
     attached: list[Attached] = []
     told: dict[tuple[str, str], list[Parent]] = {}
     for route in snapshot.all(ROUTE):
@@ -61,7 +61,7 @@ def _means(reference: Any, route: Object, gateway: Object) -> bool:
 
 
 def _listeners(snapshot: Snapshot, gateway: Object, route: Object, reference: Any) -> tuple[list[Attached], str]:
-    """The listeners that take the route; if none does, the reason that got farthest."""
+    """Return the listeners that accept the route. If none does, return the reason from the listener that matched best."""
     reason, found = "NoMatchingParent", []
     for listener in gateway["spec"].get("listeners") or []:
         named = reference.get("sectionName") in (None, listener["name"]) and reference.get("port") in (None, listener["port"])

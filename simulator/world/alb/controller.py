@@ -28,8 +28,11 @@ PROVISIONING = timedelta(seconds=90)
 
 @dataclass(frozen=True)
 class Surroundings:
-    """``files``: certificate and key of a server with these names, for certificates whose key only ACM has. ``address``: what DNS says to who asks for a
-    load balancer's name. ``program``: Traefik. ``folder``: whose content is ours alone. ``seconds``: the time of pods, which no speed changes.
+    """The controller's dependencies.
+
+    ``files``: returns a server's certificate and key for the given names; used for certificates whose key only ACM has. ``address``: the DNS answer for a load
+    balancer's name. ``program``: Traefik. ``folder``: for the controller's files only. ``seconds``: the real time in which pods live, whatever the simulator's
+    speed.
     """
 
     places: Places
@@ -50,7 +53,7 @@ class _Balancer:
 
 @dataclass
 class Controller:
-    """Problems of a Gateway are written into its status."""
+    """Reconciles Gateways with their load balancers. It writes a Gateway's problems into its status."""
 
     cluster: Cluster
     elb: Elb
@@ -68,7 +71,7 @@ class Controller:
         self._balancers.clear()
 
     def look(self) -> None:
-        """Look at the cluster once, and do all that is due. Raises WorldError if the cluster doesn't answer, or nothing can be served here."""
+        """Reconcile the cluster once. Raises WorldError if the cluster doesn't answer, or Traefik can't serve."""
         snapshot = self._read()
         for each in snapshot.classes():
             self._say(each, status.of_class(each))
@@ -91,7 +94,7 @@ class Controller:
         self._in_use = bool(snapshot.gateways())
 
     def _read(self) -> Snapshot:
-        """Read classes and Gateways. The other kinds count only if a Gateway is ours, or was at the last complete look."""
+        """Read classes and Gateways. Read the other kinds only if a Gateway is ours, or was at the last complete pass."""
         first = [each for kind in (model.CLASS, model.GATEWAY) for each in self.cluster.find(kind)]
         others = model.AROUND if self._in_use or Snapshot.of(first).gateways() else ()
         return Snapshot.of([*first, *(each for kind in others for each in self.cluster.find(kind))])
@@ -135,7 +138,7 @@ class Controller:
         return status.View(dns_name, arn, active)
 
     def _moved(self, balancer: _Balancer, dns_name: str) -> None:
-        """Another scheme is another load balancer."""
+        """Restart provisioning if the DNS name changed: a change of scheme replaces the load balancer."""
         if balancer.dns_name not in ("", dns_name):
             self.around.places.remove(balancer.dns_name)
             balancer.since = self.around.clock.now()

@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The load balancers in the simulated Elastic Load Balancing: what its API shows of what the Gateways want.
+"""Create the load balancers of Gateways in the simulated Elastic Load Balancing API.
 
-They are put there directly, as AWS's own hand would: none of it is a call that the run under test made. Names and tags: the AWS Load Balancer
-Controller; the tags of EKS Auto Mode: policy AmazonEKSLoadBalancingPolicy.
+They are written directly into moto, as AWS's own work: they do not count as calls of the run under test. Names and tags follow the AWS Load Balancer
+Controller; the tags of EKS Auto Mode follow the policy AmazonEKSLoadBalancingPolicy.
 """
 
 from __future__ import annotations
@@ -30,12 +30,12 @@ _STACK, _RESOURCE = "gateway.eks.amazonaws.com.alb/stack", "gateway.eks.amazonaw
 
 
 class UnmetError(Exception):
-    """Why AWS does not make the load balancer, in words for the Gateway's conditions."""
+    """AWS can't create the load balancer. The message goes into the Gateway's conditions."""
 
 
 @dataclass(frozen=True)
 class Wanted:
-    """``listeners``: by port the protocol, the ARNs of certificates and the policy of TLS. ``spec``: of the LoadBalancerConfiguration."""
+    """A wanted load balancer. ``listeners``: protocol, certificate ARNs and TLS policy, by port. ``spec``: the LoadBalancerConfiguration's spec."""
 
     namespace: str
     name: str
@@ -46,7 +46,7 @@ class Wanted:
 
 @dataclass(frozen=True)
 class Certificate:
-    """``pem`` is empty for one that ACM issued: nobody has the key of that."""
+    """A certificate in ACM. ``pem`` is empty if ACM issued it, because its key is not available."""
 
     names: tuple[str, ...]
     pem: bytes = b""
@@ -54,14 +54,14 @@ class Certificate:
 
 
 class Elb:
-    """Of one cluster."""
+    """The load balancers of one cluster."""
 
     def __init__(self, simulator: Simulator, held: Held) -> None:
         self._simulator = simulator
         self._account, self._region, self._cluster = held.account, held.region, held.name
 
     def certificate(self, arn: str) -> Certificate:
-        """Raises UnmetError."""
+        """Read an issued certificate from ACM. Raises UnmetError."""
         with self._simulator.lock:
             bundle = acm_backends[self._account][self._region]._certificates.get(arn)
             if bundle is None:
@@ -72,7 +72,7 @@ class Elb:
             return Certificate(names, bundle.cert + b"\n" + bundle.chain, bundle.key) if bundle.type == "IMPORTED" else Certificate(names)
 
     def ensure(self, wanted: Wanted) -> tuple[str, str]:
-        """DNS name and ARN of the load balancer. Raises UnmetError."""
+        """Create or update the load balancer, and return its DNS name and ARN. Raises UnmetError."""
         with self._simulator.lock:
             elb = elbv2_backends[self._account][self._region]
             balancer = self._find(wanted.namespace, wanted.name)
@@ -90,7 +90,7 @@ class Elb:
             return str(balancer.dns_name), str(balancer.arn)
 
     def register(self, namespace: str, name: str, targets: Mapping[Backend, list[tuple[str, int]]], properties: Mapping[str, Any]) -> None:
-        """A target group for each backend, with the addresses of its pods."""
+        """Ensure a target group for each backend, with the addresses of its pods."""
         with self._simulator.lock:
             elb, balancer = elbv2_backends[self._account][self._region], self._find(namespace, name)
             if balancer is None:
@@ -122,7 +122,7 @@ class Elb:
                 self._remove(balancer)
 
     def names(self) -> dict[tuple[str, str], str]:
-        """By Gateway the DNS name of each load balancer that is ours."""
+        """Return the DNS name of each of our load balancers, by Gateway."""
         with self._simulator.lock:
             found = {}
             for balancer in elbv2_backends[self._account][self._region].load_balancers.values():
@@ -140,7 +140,7 @@ class Elb:
         return next((each for each in every if mine <= self._tags_of(each.arn).items()), None)
 
     def _refuse_tags(self, wanted: Wanted, balancer: Any, tags: Mapping[str, str]) -> None:
-        """Only of tags that are not EKS's own is it asked whether they may be."""
+        """Raise UnmetError if the cluster's role may not set the tags. Check only if there are tags besides EKS's own."""
         cluster = state_of(self._simulator.world, self._account, self._region).clusters.get(self._cluster)
         if cluster is None or not wanted.spec.get("tags") or (balancer is not None and tags.items() <= self._tags_of(balancer.arn).items()):
             return

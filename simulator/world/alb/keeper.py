@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The load balancing of EKS Auto Mode in the real cluster, from when EKS has one with it until the world ends."""
+"""Run EKS Auto Mode's load balancing in the real cluster, from when an EKS cluster enables it until the world ends."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ from simulator.world.threads import looking
 
 
 class Keeper:
-    """``gateway_api``: folder with the CustomResourceDefinitions of the Gateway API, which EKS brings where its cluster says so; None: they are there.
+    """Starts and stops the Gateway controller. ``look()`` is not thread-safe.
 
-    ``look()`` is not for two threads.
+    ``gateway_api``: a folder with the Gateway API's CustomResourceDefinitions, which EKS installs if the cluster's configuration asks for them; None if they
+    are already installed.
     """
 
     def __init__(self, simulator: Simulator, adopted: Adopted, around: Surroundings, gateway_api: Path | None, report: Callable[[str], None]) -> None:
@@ -34,7 +35,7 @@ class Keeper:
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """In a thread, about once a second. At the end nothing serves any more."""
+        """Call ``look`` in a thread about once a second. Stop all load balancers on exit."""
         try:
             with looking(self.look, "load balancers", lambda why: self._report(f"load balancers do not match their Gateways yet: {why}")):
                 yield
@@ -42,7 +43,7 @@ class Keeper:
             self.stop()
 
     def look(self) -> None:
-        """Raises WorldError if the cluster doesn't answer; the next look tries again."""
+        """Reconcile the load balancers once. Raises WorldError if the cluster doesn't answer; the next call tries again."""
         with self._simulator.lock:
             held = self._adopted.held
             balanced, managed = _balancing(held[1]) if held else (False, False)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Targets that left: a load balancer sends them requests for some more seconds.
 
-AWS documents that requests stop with DeregisterTargets. Users measured that they go on: pods that served for 5 seconds after their end was announced lost
+AWS documents that requests stop with DeregisterTargets. Users measured that they go on: pods that served for 5 seconds after their termination began lost
 requests, pods that served for 25 did not (https://github.com/kubernetes-sigs/aws-load-balancer-controller/issues/1064).
 """
 
@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from simulator.world.cluster import Object
 
 LEAVING = 20.0
-"""Seconds of real time, in which pods live, whatever the speed of the simulator."""
+"""Seconds of real time, because pods live in real time whatever the simulator's speed."""
 
 
 class Leaving:

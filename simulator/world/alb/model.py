@@ -16,7 +16,7 @@ CONTROLLER = "eks.amazonaws.com/gateway-alb"
 FINALIZER = "gateway.eks.amazonaws.com/alb"
 GROUP = "gateway.networking.k8s.io"
 PARAMETERS = "gateway.k8s.aws"
-PROTOCOLS = ("HTTP", "HTTPS")  # of listeners that an ALB can have
+PROTOCOLS = ("HTTP", "HTTPS")  # the listener protocols that an ALB supports
 CLASS, GATEWAY, ROUTE = (Kind(f"{GROUP}/v1", name) for name in ("GatewayClass", "Gateway", "HTTPRoute"))
 GRANT = Kind(f"{GROUP}/v1beta1", "ReferenceGrant")
 BALANCER, TARGETS = Kind(f"{PARAMETERS}/v1", "LoadBalancerConfiguration"), Kind(f"{PARAMETERS}/v1", "TargetGroupConfiguration")
@@ -26,7 +26,7 @@ AROUND = (ROUTE, GRANT, BALANCER, TARGETS, NAMESPACE, NODE, SERVICE, SLICE)
 
 @dataclass(frozen=True)
 class Snapshot:
-    """By kind, namespace and name."""
+    """The cluster's objects, by kind, namespace and name."""
 
     objects: Mapping[tuple[str, str, str], Object] = field(default_factory=dict)
 
@@ -51,7 +51,7 @@ class Snapshot:
 
 
 def both(one: str, other: str) -> str:
-    """The host name that two have in common: the longer where a star (for one label or more) stands for the other. "" is any name, "-" is none."""
+    """Return the intersection of two host names: the narrower one if a star (one or more labels) covers it. "" means any name, "-" none."""
     if not one or not other or one == other:
         return one or other
     for wide, narrow in ((one, other), (other, one)):

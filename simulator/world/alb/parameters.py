@@ -12,7 +12,7 @@ from simulator.world.alb.elb import UnmetError
 from simulator.world.alb.model import BALANCER, CLASS, PROTOCOLS, TARGETS, Snapshot
 from simulator.world.cluster import Object
 
-_POLICY = "ELBSecurityPolicy-2016-08"  # what ELB takes for a listener without one
+_POLICY = "ELBSecurityPolicy-2016-08"  # ELB's default for a listener without a TLS policy
 
 
 def parameters(snapshot: Snapshot, gateway: Object) -> Mapping[str, Any]:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the role of an Auto Mode cluster may set tags of yours: AWS's policies for it let it set EKS's own alone.
+"""Check whether the role of an Auto Mode cluster may set custom tags. AWS's policies for the role allow only EKS's own tags.
 
 EKS User Guide, "Custom AWS tags for EKS Auto resources", and the managed policy AmazonEKSLoadBalancingPolicy.
 """

@@ -31,7 +31,7 @@ class Rule:
 
     @property
     def precedence(self) -> tuple[Any, ...]:
-        """Sorted by this, the rule that wins comes first."""
+        """The sort key that puts the winning rule first."""
         path = self.match.get("path") or {}
         exact, value = path.get("type") == "Exact", path.get("value") or "/"
         headers, queries = self.match.get("headers") or (), self.match.get("queryParams") or ()
@@ -57,7 +57,10 @@ def _backend(reference: Mapping[str, Any], namespace: str) -> Backend:
 
 
 def configuration(listeners: Mapping[str, tuple[bool, list[Rule]]], addresses: Mapping[Backend, list[str]]) -> dict[str, Any]:
-    """The part "http" of Traefik's file. ``listeners``: by entry point whether it ends TLS, and its rules; ``addresses``: URLs of backends that are there."""
+    """Build the "http" section of Traefik's file.
+
+    ``listeners``: for each entry point, whether it ends TLS, and its rules. ``addresses``: the URLs of the backends that exist.
+    """
     routers: dict[str, Any] = {}
     middlewares: dict[str, Any] = {}
     services: dict[str, Any] = {"nobody": {"loadBalancer": {"servers": []}}}
@@ -81,7 +84,7 @@ def service_name(backend: Backend) -> str:
 
 
 def _weighted(rule: Rule, addresses: Mapping[Backend, list[str]]) -> list[dict[str, Any]]:
-    """A backend that is not there answers its share with an error, as a target group without targets does."""
+    """Return the rule's weighted services. A missing backend answers its share with an error, like a target group without targets."""
     found = [{"name": service_name(backend) if backend in addresses else "nobody", "weight": weight} for backend, weight in rule.backends if weight]
     return found or [{"name": "nobody", "weight": 1}]
 

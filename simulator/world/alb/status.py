@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The status of classes, Gateways and routes, as the controller writes it.
 
-Types and reasons: Gateway API v1. When which is said: the AWS Load Balancer Controller, of which EKS Auto Mode's is assumed to do the same.
+Types and reasons: Gateway API v1. Their use follows the AWS Load Balancer Controller; EKS Auto Mode's controller is assumed to behave the same.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from simulator.world.cluster import Object
 
 @dataclass(frozen=True)
 class View:
-    """A load balancer as its Gateway is told of it. ``problem``: why there is none, or why it is not as wanted."""
+    """A load balancer's state, for its Gateway's status. ``problem``: the reason why it is missing or differs from the request."""
 
     dns_name: str = ""
     arn: str = ""
@@ -60,7 +60,7 @@ def _listener(live: Object, listener: Mapping[str, Any], routes: int, view: View
 
 
 def of_route(live: Object, parents: Iterable[Parent]) -> dict[str, Any]:
-    """With what other controllers said, which is not ours to change."""
+    """Return the route's status. Keep the entries of other controllers unchanged."""
     others = [each for each in (live.get("status") or {}).get("parents") or [] if each.get("controllerName") != CONTROLLER]
     return {"parents": [*others, *(_parent(live, each) for each in parents)]}
 
@@ -80,7 +80,7 @@ def _condition(live: Object, type_: str, status: bool | None, reason: str, messa
 
 
 def dated(old: Any, new: Any, now: datetime) -> Any:
-    """``new`` with the time of each condition's last transition: that of ``old`` where its status is the same."""
+    """Return ``new`` with each condition's lastTransitionTime. Keep the time from ``old`` if the condition's status is the same."""
     if isinstance(new, list):
         before = {_key(each): each for each in old if isinstance(each, dict)} if isinstance(old, list) else {}
         return [dated(before.get(_key(each)), each, now) for each in new]

@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the data plane reaches pods: a NodePort for each backend, in a namespace of our own, whose endpoints are those of the Service behind a route.
+"""Connect the data plane to pods: each backend gets a NodePort in our own namespace, with the endpoints of the route's Service.
 
-An ALB has the pods' own addresses. From this machine the network of pods has no route, the nodes' has; so the endpoints are written into slices beside
-a Service without a selector, and the namespaces of the services stay as they are. (Service proxies of the API server change what passes: Host, HTML.)
+An ALB uses the pods' own addresses. This machine has a route to the nodes, but not to the pods. So the endpoints go into slices of a Service without a
+selector, and the services' namespaces stay unchanged. (The API server's service proxy would alter the traffic: Host, HTML.)
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ class Targets:
         self._leaving = Leaving()
 
     def ensure(self, snapshot: Snapshot, backends: Iterable[Backend], now: float) -> dict[Backend, list[str]]:
-        """URLs by backend, of those whose Service and port are there."""
+        """Ensure a NodePort for each backend whose Service and port exist, and return the URLs by backend."""
         wanted = {backend: _name(backend) for backend in sorted(set(backends)) if _port(snapshot, backend) is not None}
         if wanted or self._written:
             self._write({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": PLACE, "labels": _OURS}})
@@ -46,7 +46,7 @@ class Targets:
         return found
 
     def _write(self, manifest: Object) -> Object | None:
-        """Apply it and return the server's object; None if this was applied before."""
+        """Apply the manifest and return the server's object; None if the same manifest was applied before."""
         key = (manifest["kind"], manifest["metadata"]["name"])
         if self._written.get(key) == manifest:
             return None
@@ -64,7 +64,7 @@ class Targets:
 
 
 def addresses(snapshot: Snapshot, backend: Backend) -> list[tuple[str, int]]:
-    """Of its pods that are ready, with their port."""
+    """Return the address and port of each ready pod of the backend."""
     found = []
     for each in _slices(snapshot, backend):
         port = _slice_port(each, backend, snapshot)
@@ -98,7 +98,10 @@ def _service(name: str) -> Object:
 
 
 def _endpoints(backend: Backend, snapshot: Snapshot) -> tuple[list[Object], int]:
-    """With those that are leaving, too: kube-proxy sends them what nobody else can take, as it does for the Service itself. The port is 0 without any."""
+    """Return the backend's endpoints and their port (0 without any).
+
+    Leaving endpoints are included: kube-proxy uses them when no other endpoint can take a request, as it does for the Service itself.
+    """
     kept, port = [], 0
     for each in _slices(snapshot, backend):
         own = _slice_port(each, backend, snapshot)

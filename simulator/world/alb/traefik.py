@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Traefik as the load balancer's data plane: one process for each, of the program that the project's own gateway is."""
+"""Traefik as the data plane: one process per load balancer. The project's own gateway runs the same program."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ _SECONDS = 20.0
 
 @dataclass(frozen=True)
 class Listener:
-    """``pairs``: certificate and key of each certificate; the first is the one for names that no other has. None of them: plain HTTP."""
+    """A listener. ``pairs``: certificate and key files; the first pair is the default for names that no other covers. No pairs means plain HTTP."""
 
     port: int
     pairs: tuple[tuple[Path, Path], ...] = ()
 
 
 class Traefik:
-    """Serves each listener on a free port of 127.0.0.1 (``ports``: by that of the listener), until ``stop``. Raises WorldError."""
+    """A Traefik process that serves each listener on a free port of 127.0.0.1 until ``stop``. ``ports``: these, by listener port. Raises WorldError."""
 
     def __init__(self, program: Path, folder: Path, listeners: tuple[Listener, ...], idle_seconds: int = 60) -> None:
         self.listeners, self.idle_seconds = listeners, idle_seconds
@@ -65,7 +65,7 @@ class Traefik:
         return self._process.poll() is None
 
     def show(self, wanted: Mapping[str, Any]) -> None:
-        """Have it serve this (what rules.configuration gives, for entry points "port-443"), from when this returns."""
+        """Load a result of rules.configuration (with entry points such as "port-443"), and wait until Traefik serves it."""
         named = [{"certFile": str(certificate), "keyFile": str(key)} for each in self.listeners for certificate, key in each.pairs]
         tls: dict[str, Any] = {"certificates": named, "options": {"default": {"minVersion": "VersionTLS12"}}}
         if named:

@@ -48,7 +48,7 @@ class Session:
 
 
 def of_pod(cluster: Cluster, namespace: str, service_account: str, now: datetime) -> Session:
-    """Return the session of a pod of this service account, if it knows where its credentials are. Raises AccessError."""
+    """Return the session of a pod of this service account, assuming that it has the address of its credentials. Raises AccessError."""
     where = f"service account {namespace}/{service_account}"
     if not cluster.auto and AGENT not in cluster.addons:
         raise AccessError(f"no credentials for {where}: the cluster {cluster.name} has no add-on {AGENT}")
@@ -72,7 +72,7 @@ def association(cluster: Cluster, namespace: str, service_account: str, now: dat
 
 
 def assume(session: Session, role: str, name: str) -> Session:
-    """sts:AssumeRole. Raises AccessError."""
+    """Assume a role (sts:AssumeRole) and return the new session. Raises AccessError."""
     ask = _ask(session, "sts:AssumeRole", role)
     trust = [_role(role).assume_role_policy_document]
     try:
@@ -88,13 +88,13 @@ def assume(session: Session, role: str, name: str) -> Session:
 
 
 def policies_of(role: str) -> tuple[Any, ...]:
-    """Documents of the policies that a role has, its own and those that are attached. Raises AccessError."""
+    """Return the documents of a role's inline and attached policies. Raises AccessError."""
     found = _role(role)
     return (*found.policies.values(), *(_document(each) for each in found.managed_policies.values()))
 
 
 def may_read(session: Session, secret: Any, stage: str) -> None:
-    """``secret``: moto's. Raises AccessError."""
+    """Raise AccessError unless the session may read and decrypt the secret. ``secret``: moto's object."""
     context = {"secretsmanager:versionstage": stage, "secretsmanager:secretid": secret.arn, "aws:resourceaccount": secret.account_id}
     for tag in secret.tags or ():
         context |= {f"{prefix}/{tag['Key']}".lower(): tag["Value"] for prefix in ("aws:resourcetag", "secretsmanager:resourcetag")}
@@ -110,7 +110,10 @@ def may_read(session: Session, secret: Any, stage: str) -> None:
 
 
 def _check(session: Session, action: str, resource: str, policy: Any, context: Mapping[str, str], *, root: bool = False) -> None:
-    """Within an account, either policy is enough. ``root``: the resource's policy decides, and may delegate to the account's policies."""
+    """Raise AccessError unless the action is allowed. Within an account, either the identity's or the resource's policy is enough.
+
+    ``root``: the resource's policy decides, and may delegate to the account's policies.
+    """
     ask = _ask(session, action, resource, context)
     try:
         identity = _identity(session, ask)
@@ -130,7 +133,7 @@ def _account(session: Session) -> frozenset[str]:
 
 
 def _identity(session: Session, ask: Ask) -> str:
-    """Raises UndecidedError."""
+    """Return the verdict of the session's policies within its limits. Raises UndecidedError."""
     found = verdict(session.policies, ask)
     limits = [verdict([limit], ask) for limit in session.limits]
     return "Deny" if "Deny" in (found, *limits) else found if all(limit == "Allow" for limit in limits) else ""

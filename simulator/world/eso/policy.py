@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""IAM policies, read as far as access to a secret needs it; what can't be decided is said, never guessed.
+"""Evaluate IAM policies, as far as access to a secret requires. An unsupported element raises an error; nothing is guessed.
 
 IAM User Guide: "Policy evaluation logic", "IAM JSON policy elements: Condition operators", "IAM policy elements: Variables and tags".
 """
@@ -19,13 +19,15 @@ _VARIABLE = re.compile(r"\$\{([^}]+)\}")
 
 
 class UndecidedError(Exception):
-    """A policy has something that is not understood here."""
+    """A policy has an element that the simulator does not support."""
 
 
 @dataclass(frozen=True)
 class Ask:
-    """``principals``: the ARNs that a policy of a resource may name. ``context``: condition keys in lower case; one that is not there is
-    absent, and several values have a line each."""
+    """A request to authorize. ``principals``: the ARNs by which a resource's policy may name the caller.
+
+    ``context``: condition keys in lower case. A missing key counts as absent; several values take a line each.
+    """
 
     action: str
     resource: str
@@ -34,7 +36,7 @@ class Ask:
 
 
 def verdict(documents: Iterable[Any], ask: Ask) -> str:
-    """Deny, Allow, or "" if no statement fits. Raises UndecidedError."""
+    """Return Deny, Allow, or "" if no statement matches. Raises UndecidedError."""
     effects = {str(statement.get("Effect")) for document in documents for statement in _statements(document) if _fits(statement, ask)}
     return "Deny" if "Deny" in effects else "Allow" if "Allow" in effects else ""
 
@@ -91,7 +93,7 @@ def _condition(operator: str, key: str, values: list[Any], ask: Ask) -> bool:
 
 
 def _filled(text: str, ask: Ask) -> str:
-    """Policy variables by their value; one without a value fits nothing."""
+    """Substitute the policy variables. A variable without a value matches nothing."""
     return _VARIABLE.sub(lambda found: ask.context.get(found[1].lower(), "\0") if found[1] not in "*?$" else found[1], text)
 
 

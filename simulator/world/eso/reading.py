@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reading values from the simulated Secrets Manager, as the session of a store."""
+"""Read values from the simulated Secrets Manager with a store's session."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ Opened = Callable[[StoreRef], tuple[Mapping[str, Any], Session]]
 
 
 class ReadError(Exception):
-    """Why there is no data; never with a value in it."""
+    """The data can't be read. The message gives the reason, and never a value."""
 
 
 class _AbsentError(Exception):
@@ -32,7 +32,7 @@ class _AbsentError(Exception):
 
 
 def read(wanted: Wanted, opened: Opened) -> dict[str, bytes]:
-    """All data by key; dataFrom first, so that data wins. ``opened``: the store and its session. Raises ReadError."""
+    """Read all data by key; dataFrom comes first, so that data overrides it. ``opened``: returns a store and its session. Raises ReadError."""
     found: dict[str, bytes] = {}
     for item in wanted.items:
         try:
@@ -71,7 +71,7 @@ def _content(session: Session, region: str, key: str, item: Item) -> bytes:
         raise AccessError(f"{error.error_type}: {error.message}") from None
     if found.get("SecretString") is not None:
         return str(found["SecretString"]).encode()
-    return base64.b64decode(found["SecretBinary"])  # as it came over the wire
+    return base64.b64decode(found["SecretBinary"])  # moto keeps it in base64, as it was sent
 
 
 def _secret(backend: Any, key: str) -> Any:
@@ -79,6 +79,6 @@ def _secret(backend: Any, key: str) -> Any:
 
 
 def _nothing(session: Session, region: str, key: str) -> Any:
-    """A secret that is not there: whoever may not read it is not told so."""
+    """Return a placeholder for a missing secret, so that a caller without permission does not learn that it is missing."""
     arn = key if key.startswith("arn:") else f"arn:{session.partition}:secretsmanager:{region}:{session.account}:secret:{key}-000000"
     return SimpleNamespace(arn=arn, tags=(), policy=None, kms_key_id=None, account_id=session.account, region=region)

@@ -11,7 +11,7 @@ Object = dict[str, Any]
 
 
 def stamp(moment: datetime) -> str:
-    """RFC 3339 in seconds, as metav1.Time is written."""
+    """Format a time like metav1.Time: RFC 3339, in whole seconds."""
     return moment.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
@@ -20,7 +20,7 @@ def moment(text: str) -> datetime | None:
 
 
 def with_ready(conditions: list[Object], ready: bool, reason: str, message: str, now: datetime) -> list[Object]:
-    """``lastTransitionTime`` stays while the status stays."""
+    """Return the conditions with Ready set. ``lastTransitionTime`` changes only with the status."""
     wanted: Object = {"type": "Ready", "status": str(ready), "reason": reason, "message": message}
     before = next((each for each in conditions if each["type"] == "Ready"), None)
     if before and {**before, **wanted} == before:

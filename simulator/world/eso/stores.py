@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Stores of the AWS Secrets Manager: whether one can be used, by whom, and the session in which it is read."""
+"""Stores of AWS Secrets Manager: validate a store, check which namespaces may use it, and open its session."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ _ROLE_ARN = "eks.amazonaws.com/role-arn"
 _UNDERSTOOD: Mapping[str, Any] = {
     "controller": ANY,
     "refreshInterval": ANY,
-    "retrySettings": ANY,  # nothing fails for a moment only
+    "retrySettings": ANY,  # ignored: the simulator has no transient failures
     "conditions": ANY,
     "provider": {"aws": {"service": ANY, "region": ANY, "role": ANY, "additionalRoles": ANY, "prefix": ANY, "secretsManager": ANY, "auth": ANY}},
 }
 
 
 class StoreError(Exception):
-    """``message``: of the store's condition; the text: of the event."""
+    """A store can't be used. ``message`` goes into the store's condition, the exception's text into the event."""
 
     def __init__(self, message: str, text: str) -> None:
         super().__init__(text)
@@ -38,8 +38,9 @@ class StoreError(Exception):
 
 @dataclass(frozen=True)
 class Operator:
-    """``account``: namespace and name of the operator's service account. ``service_account``: reads one of the cluster, None if it is not there.
-    ``informed``: whether the operator's pod knows where its credentials are.
+    """The operator's identity. ``account``: the namespace and name of its service account.
+
+    ``service_account``: reads a service account from the cluster; None if absent. ``informed``: whether the operator's pod has the address of its credentials.
     """
 
     cluster: Cluster
@@ -55,7 +56,7 @@ def is_managed(store: Object) -> bool:
 
 
 def problem(store: Object, operator: Operator) -> None:
-    """Raises StoreError if no client can be made for it."""
+    """Raise StoreError if no client can be created for the store."""
     spec = store["spec"]
     aws = (spec.get("provider") or {}).get("aws") or {}
     odd = [f"spec.{path}" for path in unknown(spec, _UNDERSTOOD)]
@@ -74,7 +75,10 @@ def problem(store: Object, operator: Operator) -> None:
 
 
 def _refuse_account(reference: Object, store: Object, operator: Operator) -> None:
-    """A service account of the store's own is for IRSA; External Secrets documents that it can't be used with Pod Identity ("EKS Pod Identity Setup")."""
+    """Refuse a store's own service account. That is for IRSA; External Secrets documents that it can't be used with Pod Identity.
+
+    Source: "EKS Pod Identity Setup".
+    """
     namespace = str(reference.get("namespace") or store["metadata"].get("namespace") or "")
     found = operator.service_account(namespace, str(reference["name"]))
     if found is None:
@@ -87,7 +91,7 @@ def _refuse_account(reference: Object, store: Object, operator: Operator) -> Non
 
 
 def session(store: Object, operator: Operator) -> Session:
-    """Raises AccessError."""
+    """Return the session that reads from the store. Raises AccessError."""
     aws = store["spec"]["provider"]["aws"]
     found = access.of_pod(operator.cluster, *operator.account, operator.now)
     if not operator.informed:
@@ -99,7 +103,7 @@ def session(store: Object, operator: Operator) -> Session:
 
 
 def validated(store: Object, operator: Operator) -> tuple[bool, str, str, str]:
-    """Ready, reason and message of the condition, and the event's text."""
+    """Validate the store. Return the Ready condition's status, reason and message, and the event's text."""
     try:
         problem(store, operator)
         session(store, operator)

@@ -55,7 +55,7 @@ class Synced:
 
 @dataclass(frozen=True)
 class Scene:
-    """``stores``: by kind, namespace ("" for those of the cluster) and name. ``spaces``: labels of namespaces."""
+    """The cluster's state for a sync. ``stores``: by kind, namespace ("" if cluster-wide) and name. ``spaces``: the labels of each namespace."""
 
     operator: Operator
     stores: Mapping[tuple[str, str, str], Object]
@@ -66,14 +66,14 @@ class Scene:
         return self.stores.get((reference.kind, namespace if reference.kind == "SecretStore" else "", reference.name))
 
     def is_managed(self, manifest: Object) -> bool:
-        """Whether no store of it belongs to another controller."""
+        """Return whether none of the ExternalSecret's stores belongs to another controller."""
         spec, namespace = manifest["spec"], str(manifest["metadata"]["namespace"])
         sources = [(each.get("sourceRef") or {}).get("storeRef") for each in (*(spec.get("data") or ()), *(spec.get("dataFrom") or ()))]
         found = [self.find(wants.store_ref(each), namespace) for each in (spec.get("secretStoreRef"), *sources) if each]
         return all(store is None or stores.is_managed(store) for store in found)
 
     def opened(self, reference: StoreRef, namespace: str) -> tuple[Object, Session]:
-        """Raises StoreError, AccessError."""
+        """Return a ready store and its session. Raises StoreError, AccessError."""
         store = self.find(reference, namespace)
         if store is None:
             kind = f'{reference.kind.lower()}s.external-secrets.io "{reference.name}" not found'
@@ -88,7 +88,7 @@ class Scene:
 
 
 def synchronize(manifest: Object, live: Object | None, scene: Scene) -> Synced | None:
-    """None: nothing is due. ``live``: the target Secret, if it is there."""
+    """Return the outcome of a sync, or None if none is due. ``live``: the target Secret, if it exists."""
     problems = wants.problems(manifest)
     if problems:
         return Synced.failed("; ".join(problems), "; ".join(problems))
@@ -120,7 +120,7 @@ def synchronize(manifest: Object, live: Object | None, scene: Scene) -> Synced |
 
 
 def is_due(manifest: Object, wanted: Wanted, now: datetime) -> bool:
-    """By the refresh policy; a change of the object is always due but for CreatedOnce."""
+    """Return whether the refresh policy calls for a sync. A changed object is due, except with CreatedOnce, or Periodic with an interval of 0."""
     state = manifest.get("status") or {}
     synced, refreshed = state.get("syncedResourceVersion"), status.moment(state.get("refreshTime") or "")
     if not synced or refreshed is None:

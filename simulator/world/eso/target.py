@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""From an ExternalSecret and the values that were read to the Secret that there should be."""
+"""Build the wanted Secret from an ExternalSecret and the values that were read."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _MANAGER_LENGTH = 63
 
 
 class TargetError(Exception):
-    """``message``: that of the condition; the text: the event's."""
+    """The Secret can't be written. ``message`` goes into the condition, the exception's text into the event."""
 
     def __init__(self, message: str, text: str) -> None:
         super().__init__(text)
@@ -30,7 +30,7 @@ class TargetError(Exception):
 
 
 def manager_of(name: str) -> str:
-    """The field manager by which the operator knows what of a Secret is its own."""
+    """Return the field manager that marks the operator's own fields of a Secret."""
     plain = f"externalsecrets.external-secrets.io/{name}"
     return plain if len(plain) <= _MANAGER_LENGTH else f"externalsecrets.external-secrets.io/sha3/{hashes.of_text(name)}"
 
@@ -40,7 +40,7 @@ def owner_label(namespace: str, name: str) -> str:
 
 
 def is_intact(secret: Object | None, wanted: Wanted) -> bool:
-    """Whether nobody has touched it since it was written."""
+    """Return whether the Secret is unchanged since it was written. With the policy Orphan, it always counts as unchanged."""
     if wanted.creation == "Orphan":
         return True
     if secret is None or (secret["metadata"].get("labels") or {}).get(MANAGED) != "true":
@@ -53,11 +53,11 @@ def data_of(secret: Object) -> dict[str, bytes]:
 
 
 def mutated(live: Object | None, wanted: Wanted, data: Mapping[str, bytes]) -> Object:
-    """The Secret as it should be. Raises TargetError, TemplateError."""
+    """Return the wanted Secret. Raises TargetError, TemplateError."""
     secret: Object = copy.deepcopy(live) if live else {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": wanted.target, "namespace": wanted.namespace}}
     metadata = secret["metadata"]
     owners = _owners(metadata.pop("ownerReferences", None) or [], wanted)
-    metadata |= {"ownerReferences": owners} if owners else {}  # an empty list is none to the API server
+    metadata |= {"ownerReferences": owners} if owners else {}  # the API server treats an empty list as absent
     labels, annotations = dict(metadata.get("labels") or {}), dict(metadata.get("annotations") or {})
     kept = data_of(secret)
     if live is None or not wanted.immutable:
@@ -79,7 +79,7 @@ def mutated(live: Object | None, wanted: Wanted, data: Mapping[str, bytes]) -> O
 
 
 def patch(before: Any, after: Any) -> Any:
-    """The JSON merge patch from one to the other (RFC 7386); {} if they are the same."""
+    """Return the JSON merge patch from ``before`` to ``after`` (RFC 7386); {} if they are equal."""
     found: Object = {name: None for name in before if name not in after}
     for name, value in after.items():
         old = before.get(name)
@@ -92,7 +92,7 @@ def patch(before: Any, after: Any) -> Any:
 
 
 def _filled(secret: Object, wanted: Wanted, data: Mapping[str, bytes], labels: dict[str, str], annotations: dict[str, str]) -> dict[str, bytes]:
-    """The data of the template, or what was read; type, labels and annotations go where they are given."""
+    """Return the template's data, or else the data that was read. Update the Secret's type, ``labels`` and ``annotations`` in place."""
     template = wanted.template
     if template is None:
         labels |= wanted.metadata.get("labels") or {}
@@ -122,7 +122,7 @@ def _owners(owners: list[Object], wanted: Wanted) -> list[Object]:
 
 
 def _owned(entries: Iterable[Object], manager: str) -> set[tuple[str, ...]]:
-    """Paths of the fields that a manager has, without the letters of FieldsV1."""
+    """Return the paths of the fields that a manager owns, without FieldsV1's prefix "f:"."""
     found: set[tuple[str, ...]] = set()
     for entry in entries:
         fields = entry.get("fieldsV1") or {}

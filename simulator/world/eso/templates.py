@@ -31,7 +31,7 @@ def problems(text: str) -> list[str]:
 
 
 def filled(text: str, data: Mapping[str, bytes]) -> str:
-    """Raises TemplateError."""
+    """Render the template with the data. Raises TemplateError."""
 
     def value(found: re.Match[str]) -> str:
         parsed = _parsed(found[2])
@@ -52,7 +52,7 @@ def filled(text: str, data: Mapping[str, bytes]) -> str:
 
 
 def _parsed(action: str) -> tuple[str, list[str]] | None:
-    """The key, and the functions that its value goes through."""
+    """Parse an action into its key and the functions of its pipeline; None if it is not supported."""
     first, *functions = [part.strip() for part in action.split("|")]
     found = _VALUE.fullmatch(first)
     if found is None or any(name not in _FUNCTIONS for name in functions):

@@ -36,7 +36,7 @@ def property_of(text: str, path: str, key: str) -> bytes:
 
 
 def members_of(text: str, key: str) -> dict[str, bytes]:
-    """Strings without their quotes, all else as it is written."""
+    """Return the members of a JSON object: strings without their quotes, other values as written."""
     try:
         return {name: _shown(raw) for name, raw in _members(text).items()}
     except ValueError:
@@ -44,7 +44,7 @@ def members_of(text: str, key: str) -> dict[str, bytes]:
 
 
 def converted(found: dict[str, bytes], strategy: str) -> dict[str, bytes]:
-    """Keys that a Secret can have."""
+    """Convert the names into valid keys of a Secret."""
     result: dict[str, bytes] = {}
     for name, value in found.items():
         key = "".join(each if each.isalnum() or each in "-._" else "_" if strategy == "Default" else f"_U{ord(each):04x}_" for each in name)
@@ -59,7 +59,7 @@ def converted(found: dict[str, bytes], strategy: str) -> dict[str, bytes]:
 
 
 def decoded(value: bytes, strategy: str) -> bytes:
-    """Base64, Base64URL, Auto: whichever fits; None."""
+    """Decode a value by its strategy: Base64, Base64URL, Auto (whichever works, else unchanged), or None (unchanged)."""
     if strategy == "None":
         return value
     tries = {"Base64": (None,), "Base64URL": (b"-_",), "Auto": (None, b"-_")}[strategy]
@@ -93,7 +93,7 @@ def _try_members(text: str) -> dict[str, str]:
 
 
 def _members(text: str) -> dict[str, str]:
-    """An object's members, their values as they are written. Raises ValueError if it is no object."""
+    """Return a JSON object's members, with their values as written. Raises ValueError if the text is not an object."""
     if not isinstance(json.loads(text), dict):
         raise ValueError("no object")
     found, at = {}, _skip(text, 0) + 1

@@ -12,11 +12,11 @@ from typing import Any
 from simulator.world.eso import templates
 
 Object = Mapping[str, Any]
-ANY: Mapping[str, Any] = {}  # all below is taken as it is
+ANY: Mapping[str, Any] = {}  # accepts any content
 _STORE = {"kind": ANY, "name": ANY}
 _REMOTE = {"key": ANY, "property": ANY, "version": ANY, "conversionStrategy": ANY, "decodingStrategy": ANY, "metadataPolicy": ANY}
 _SOURCE = {"storeRef": _STORE}
-# Of the schema, what is understood; lists are as their items.
+# The supported part of the schema. The entry of a list describes its items.
 _UNDERSTOOD: Mapping[str, Any] = {
     "secretStoreRef": _STORE,
     "refreshInterval": ANY,
@@ -73,7 +73,7 @@ class Template:
 
 @dataclass(frozen=True)
 class Wanted:
-    """``refresh``: seconds; 0 is never again. ``metadata``: of the ExternalSecret."""
+    """A parsed ExternalSecret. ``refresh``: the interval in seconds, 0 for never. ``metadata``: the ExternalSecret's own."""
 
     metadata: Object
     items: tuple[Item, ...]
@@ -145,7 +145,7 @@ def problems(manifest: Object) -> list[str]:
 
 
 def unknown(given: Any, known: Mapping[str, Any], path: str = "") -> list[str]:
-    """Paths that are not among the known ones."""
+    """Return the paths in ``given`` that are not in ``known``."""
     if not known:
         return []
     if isinstance(given, list):
@@ -158,7 +158,7 @@ def unknown(given: Any, known: Mapping[str, Any], path: str = "") -> list[str]:
 
 
 def seconds(duration: str) -> float:
-    """A duration as Go writes it."""
+    """Convert a duration in Go's format to seconds."""
     return sum(float(number) * _SECONDS[unit] for number, unit in _DURATION.findall(duration))
 
 

@@ -29,7 +29,7 @@ class Applied:
 
 
 def applied(parameters: Mapping[str, str], major: int, known: frozenset[str], libraries: Callable[[list[str]], list[str]]) -> Applied:
-    """``parameters``: what a parameter group says. ``libraries``: which of those there are."""
+    """Select the parameters that apply here. ``parameters``: a parameter group's values. ``libraries``: filters names to the installed libraries."""
     values, left_out = dict[str, str](), dict[str, str]()
     for name, value in sorted(parameters.items()):
         if name == _FORCE_SSL:
@@ -53,7 +53,7 @@ def applied(parameters: Mapping[str, str], major: int, known: frozenset[str], li
 
 
 def server(found: Applied, address: str, port: int, sockets: str) -> str:
-    """postgresql.conf: last what is ours, for the last one wins."""
+    """Return postgresql.conf. Our own settings come last, because the last value wins."""
     own = {
         "listen_addresses": address,
         "port": str(port),
@@ -69,13 +69,13 @@ def server(found: Applied, address: str, port: int, sockets: str) -> str:
 
 
 def access(force_ssl: bool) -> str:
-    """pg_hba.conf: the administrator by our own socket only, which nobody else can open."""
+    """Return pg_hba.conf. The administrator can connect only through our own socket, which no other user can open."""
     every = "hostssl" if force_ssl else "host"
     return f"local all {ADMIN} trust\nhost all {ADMIN} all reject\n{every} all all all scram-sha-256\n"
 
 
 def roles(major: int, master: str, verifier: str, database: str) -> str:
-    """SQL for a new server: the master user and what it is a member of; it is no superuser."""
+    """Return the SQL that creates a new server's master user and its memberships. The master user is not a superuser."""
     member = ["pg_monitor", "pg_signal_backend", *(["pg_checkpoint"] if major >= 15 else []), *(["pg_maintain"] if major >= 17 else [])]
     lines = [
         "CREATE ROLE rds_superuser NOLOGIN",

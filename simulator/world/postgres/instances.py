@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Instances: each is a server with a worker of its own, so that nobody who asks for its status waits for it."""
+"""Database instances. Each is a server with its own worker thread, so that a request for its status does not wait for its operations."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class Facts:
 
 @dataclass
 class Instance:
-    """``failure``: RDS's status, and the reason."""
+    """A managed instance. ``failure``: RDS's status and the reason."""
 
     facts: Facts
     server: Server
@@ -60,7 +60,7 @@ class Instance:
 
 
 class Databases:
-    """``folder``: for their data, and for snapshots; ``address``: where they listen, each on its own port. Everything ends with ``with``."""
+    """All instances. ``folder``: holds their data and snapshots; ``address``: each listens there on its own port. Leaving ``with`` stops them."""
 
     def __init__(self, folder: Path, address: str, authority: Authority, places: Places, report: Callable[[str], None]) -> None:
         self._folder, self._address, self._authority, self._places, self._report = folder, address, authority, places, report
@@ -110,7 +110,7 @@ class Databases:
         return self._instances[name].failure
 
     def restart(self, name: Name, parameters: Mapping[str, str] | None = None, port: int = 0) -> None:
-        """With new parameters or another port, if they are given."""
+        """Restart the instance, with new parameters or another port if given."""
         instance = self._instances[name]
         instance.state = STARTING
 
@@ -124,7 +124,7 @@ class Databases:
         instance.worker.submit(self._guarded, instance, work)
 
     def reload(self, name: Name, parameters: Mapping[str, str]) -> None:
-        """Parameters that need no restart."""
+        """Apply parameters that need no restart."""
         instance = self._instances[name]
 
         def work() -> None:
@@ -143,7 +143,7 @@ class Databases:
         instance.worker.submit(self._guarded, instance, lambda: instance.server.run(configuration.password(instance.facts.master, verifier)))
 
     def remove(self, name: Name, snapshot: str = "") -> None:
-        """``snapshot``: the name under which the data is kept."""
+        """Stop and delete the instance. With ``snapshot``, keep its data under that name."""
         with self._lock:
             instance = self._instances.pop(name, None)
         folder = self._folder / "instances" / "-".join(name)
@@ -171,7 +171,7 @@ class Databases:
         done.result()
 
     def parts(self) -> list[Part]:
-        """For the registry of parts."""
+        """Return an entry per instance for the registry of parts."""
         found = []
         for each in self._all():
             told = f"PostgreSQL {each.server.programs.version}, a process of this machine on port {each.server.port}; RDS was asked for {each.facts.version}"
@@ -219,7 +219,7 @@ class Databases:
 
 
 def _verifier(password: str) -> str:
-    """SCRAM-SHA-256 as PostgreSQL keeps it (RFC 5802, RFC 7677); computed here, so that no server's log ever has the password."""
+    """Compute PostgreSQL's SCRAM-SHA-256 verifier (RFC 5802, RFC 7677) here, so that the password never reaches a server's log."""
     salt, rounds = secrets.token_bytes(16), 4096
     salted = hashlib.pbkdf2_hmac("sha256", password.encode(), salt, rounds)
     stored = hashlib.sha256(hmac.digest(salted, b"Client Key", "sha256")).digest()

@@ -20,7 +20,7 @@ _SECONDS = 30
 
 @dataclass(frozen=True)
 class Programs:
-    """``folder``: of the programs; ``version``: such as 15.18."""
+    """A PostgreSQL installation. ``folder``: holds the programs; ``version``: such as 15.18."""
 
     folder: Path
     version: str
@@ -34,16 +34,16 @@ class Programs:
 
     @property
     def parameters(self) -> frozenset[str]:
-        """The names that this server knows."""
+        """The parameter names that this server knows."""
         return _parameters(self.path("postgres"))
 
     def libraries(self, names: list[str]) -> list[str]:
-        """Those that this server can load."""
+        """Return the libraries among ``names`` that this server can load."""
         return [name for name in names if (self.folder.parent / "lib" / f"{name}.so").exists()]
 
 
 def find(major: str = "", debian: Path = DEBIAN) -> Programs | None:
-    """Of Debian's folders (postgresql-common) the one of this major version, else the newest; else whatever is in PATH."""
+    """Find PostgreSQL in Debian's folders (postgresql-common): this major version, else the newest. Fall back to PATH."""
     folders = sorted(debian.glob("[0-9]*/bin"), key=lambda each: (each.parent.name == major, float(each.parent.name)), reverse=True)
     on_path = shutil.which("postgres")
     for folder in [*folders, *([Path(on_path).resolve().parent] if on_path else [])]:
@@ -53,7 +53,7 @@ def find(major: str = "", debian: Path = DEBIAN) -> Programs | None:
 
 
 def unprivileged() -> dict[str, Any]:
-    """For subprocess: PostgreSQL refuses to be run by root."""
+    """Return subprocess arguments that drop root's privileges, because PostgreSQL refuses to run as root."""
     if os.geteuid() != 0:
         return {}
     for name in ("postgres", "nobody"):

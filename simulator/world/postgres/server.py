@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A PostgreSQL server process of this machine: made, started, asked, stopped, and kept as a folder when it is gone."""
+"""Create, start, query and stop a PostgreSQL server process on this machine. Its folder outlives the process."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ class ServerError(Exception):
 
 
 class Server:
-    """``folder``: holds data and log. ``address`` and ``port``: where it listens.
+    """A server. ``folder``: holds its data and log. ``address`` and ``port``: its listening socket.
 
-    The data belongs to an unprivileged user who may not be able to reach it: PostgreSQL is given the folder as an open file, and every path that it
-    makes of it leads there.
+    The data belongs to an unprivileged user, who may be unable to reach it by path. PostgreSQL therefore gets the folder as an open file descriptor, and
+    derives all its paths from that.
     """
 
     def __init__(self, programs: Programs, folder: Path, address: str, port: int) -> None:
@@ -44,7 +44,7 @@ class Server:
         self._sockets = ""
 
     def make(self) -> None:
-        """An empty server. Raises ServerError."""
+        """Create an empty server with initdb. Raises ServerError."""
         self.folder.mkdir(parents=True, mode=0o700)
         self.data.mkdir(mode=0o700)
         self._give(self.data)
@@ -63,14 +63,14 @@ class Server:
             raise ServerError(f"initdb: {made.stderr.strip()[-500:]}")
 
     def put(self, name: str, content: bytes) -> None:
-        """A file in the data folder."""
+        """Write a file into the data folder."""
         file = self.data / name
         file.touch(mode=0o600)
         file.write_bytes(content)
         self._give(file)
 
     def start(self, ended: threading.Event) -> None:
-        """Raises ServerError with the end of the log if it doesn't come up. ``ended``: nobody waits for it any more."""
+        """Start the server and wait until it answers, or until ``ended`` is set. Raises ServerError with the end of the log if it doesn't come up."""
         self._give(Path(self.sockets))
         begin = self.log.stat().st_size if self.log.exists() else 0
         with self._reached() as (where, handle), self.log.open("ab") as log:
@@ -99,7 +99,7 @@ class Server:
         return self._sockets
 
     def answers(self) -> bool:
-        """Whether it speaks PostgreSQL's protocol, asked as a client asks for TLS."""
+        """Return whether the server speaks PostgreSQL's protocol. The probe is a client's request for TLS."""
         if self._process is None or self._process.poll() is not None:
             return False
         try:
@@ -110,7 +110,7 @@ class Server:
             return False
 
     def run(self, sql: str) -> str:
-        """As its administrator. Raises ServerError."""
+        """Run SQL as the administrator. Raises ServerError."""
         found = self._ask(sql)
         assert found is not None
         return found
@@ -120,7 +120,7 @@ class Server:
             self._process.send_signal(signal.SIGHUP)
 
     def stop(self) -> None:
-        """Connections are broken off; what was committed stays."""
+        """Stop the server. This aborts open connections and keeps committed data."""
         process, self._process = self._process, None
         if process is not None and process.poll() is None:
             process.send_signal(signal.SIGINT)
