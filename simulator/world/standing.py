@@ -16,7 +16,7 @@ _ALWAYS = (
     Part("AWS's APIs", STAND_IN, "served by this machine; requests and responses are checked against botocore's service models"),
     Part("Route 53", REAL, "a name server that answers from the records; registrars and delegation are not simulated"),
     Part("ACM", STAND_IN, "issues a certificate once its validation records are in Route 53; the served certificate comes from a local authority"),
-    Part("IAM policies", NOT_RUN, "stored, but evaluated only for External Secrets and the tags of load balancers; they do not restrict your own calls"),
+    Part("IAM policies", NOT_RUN, "stored, but evaluated only for External Secrets, the tags of load balancers, and other accounts at ECR"),
     Part("KMS", STAND_IN, "keys exist and have policies; nothing is encrypted with them"),
     Part("CloudWatch Logs", NOT_RUN, "log groups exist; they receive no logs"),
     Part("VPC", NOT_RUN, "subnets, NAT gateways and security groups exist; traffic uses this machine's networks"),
