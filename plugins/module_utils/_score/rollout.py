@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
@@ -26,9 +26,8 @@ def strategy(context: Context) -> dict[str, Any] | None:
         wanted = {"strategy": ROLLING}
     elif fault := _not_side_by_side(context) or _wrong_setting(context, wanted):
         raise InvalidInput(f"{context.workload.file}: metadata.slipway.rollout: {fault}", service=context.name)
-    if smoke.get("requests") and not context.routes:
-        advice = "add a resource of type route, or test it with smoke.command"
-        raise InvalidInput(f"{context.workload.file}: metadata.slipway.smoke.requests: this service has no address; {advice}", service=context.name)
+    if fault := _out_of_reach(context, smoke.get("requests", ())):
+        raise InvalidInput(f"{context.workload.file}: metadata.slipway.smoke.requests: {fault}", service=context.name)
     weights = [weight for weight in wanted.get("weights", WEIGHTS) if weight < 100]  # the end of every rollout
     return {
         "service": context.name,
@@ -71,7 +70,18 @@ def _not_side_by_side(context: Context) -> str:
     return ""
 
 
+def _out_of_reach(context: Context, requests: Sequence[Mapping[str, Any]]) -> str:
+    """Return the reason why the service can't answer these requests of its smoke test, or ""."""
+    if requests and not context.routes:
+        return "this service has no address; add a resource of type route, or test it with smoke.command"
+    if context.workload.login is not None and any(request.get("status", 200) < 300 for request in requests):
+        return "they have no session, so the login would answer instead of the service; test it with smoke.command"
+    return ""
+
+
 def _wrong_setting(context: Context, wanted: Mapping[str, Any]) -> str:
+    if context.workload.login is not None and wanted.get("load"):
+        return "load: its requests have no session, so they would measure only the login; remove it"
     if context.balanced and wanted.get("queries"):
         return "queries: on AWS, nothing can answer them; set queries: [] in the inventory"
     weights = wanted.get("weights", WEIGHTS)

@@ -745,6 +745,12 @@ def test_a_login_stands_between_the_gateway_and_the_service(tmp_path: Path) -> N
     assert (read["allowed_groups"], read["upstreams"], read["proxy_prefix"]) == (["shop, team"], ["http://127.0.0.1:8080/"], "/shop/oauth2")
 
 
+@pytest.mark.parametrize("tested", ["smoke: {requests: [{path: /shop}]}", "rollout: {strategy: canary, load: 10}"])
+def test_requests_without_a_session_test_no_guarded_service(tmp_path: Path, tested: str) -> None:
+    item = hello(tmp_path, f"login: [], {tested}", resources=GUARDED)
+    assert "have no session" in refused([item], gateway=GATEWAY | {"login": LOGIN}, secrets=GUARDING)
+
+
 def test_without_the_gateways_login_a_guarded_service_is_not_released(tmp_path: Path) -> None:
     assert "run the ingress role first" in refused([hello(tmp_path, "login: []", resources=GUARDED)], secrets=GUARDING)
 
