@@ -125,6 +125,10 @@ decided:
   description: Whether O(word) was stored.
   returned: success
   type: bool
+begun:
+  description: Whether an earlier run began the rollout of the same manifests, and has not ended it.
+  returned: in check mode with manifests
+  type: bool
 rejected:
   description: Images that are to blame, by service. An image that the old version has, too, is not.
   returned: when a new version was taken away

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from contextlib import nullcontext
 from dataclasses import dataclass, field
@@ -49,12 +50,16 @@ class Stopped(BaseException):
 
 @dataclass
 class Users:
-    """Requests per second, and how the new version of ``service`` answers: the share that fails, and that takes two seconds."""
+    """Requests per second, and how the new version of ``service`` answers: the share that fails, and that takes two seconds.
+
+    ``since``: the time of their first request.
+    """
 
     rate: float = 50.0
     service: str = "shop"
     failed: float = 0.0
     slow: float = 0.0
+    since: float = -math.inf
 
 
 @dataclass
@@ -62,7 +67,7 @@ class Town:
     """The cluster ``api``, its users, and the weights that the routes had: ``(time, weight)`` by service.
 
     ``left``: requests to the API until the run is killed. ``meanwhile`` is called once, when the run next sleeps. ``plan``: the output of Jobs.
-    ``fails``: the message of commands in pods.
+    ``fails``: the message of commands in pods. ``value``: the answer to a service's own queries. ``ended``, ``cause``: the last end of its containers.
     """
 
     api: object
@@ -78,7 +83,9 @@ class Town:
     loads: list = field(default_factory=list)
     left: int | None = None
     measured: bool = True
+    value: float = 1.0
     ended: str = ""
+    cause: str = "Error"
     stuck: bool = False
 
     def __post_init__(self):
@@ -133,7 +140,7 @@ class Town:
     # -- metrics
 
     def current(self, query):
-        return 1.0
+        return self.value
 
     def series(self, query, start, end, step):
         service, new = re.search(r"-svc-hello-(\w+)(-next)?-", query).groups()
@@ -146,7 +153,7 @@ class Town:
 
     def _requests(self, service, time, step, new):
         weight = next((weight for since, weight in reversed(self.routes.get(service, [])) if since <= time - step), 0)
-        return self.users.rate * step * (weight if new else 100 - weight) / 100
+        return self.users.rate * step * (weight if new else 100 - weight) / 100 if time - step >= self.users.since else 0
 
     # -- controllers
 
@@ -191,7 +198,7 @@ class Town:
 
     def _pod(self, api, deployment):
         name, template = f"{deployment['metadata']['name']}-1", deployment["spec"]["template"]
-        container = {"name": "web", "restartCount": int(bool(self.ended)), "lastState": {"terminated": {"finishedAt": self.ended, "reason": "Error"}}}
+        container = {"name": "web", "restartCount": int(bool(self.ended)), "lastState": {"terminated": {"finishedAt": self.ended, "reason": self.cause}}}
         ready = {"conditions": [{"type": "Ready", "status": "True"}], "containerStatuses": [container]}
         metadata = {"name": name, "namespace": "hello", "labels": template["metadata"]["labels"]}
         api.put(f"/api/v1/namespaces/hello/pods/{name}", {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": template["spec"], "status": ready})

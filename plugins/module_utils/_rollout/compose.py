@@ -8,7 +8,7 @@ of the service except for the component, so they get the same databases, secrets
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -58,8 +58,10 @@ def compose(old: Sequence[Object], new: Sequence[Object], shares: Mapping[str, S
             kept += [_kept_large(m, share.old) for m in _old_version(before, after)]
         kept += [_beside(m, service, share) for m in after if m["kind"] in ("Deployment", "Service", "NetworkPolicy") and _component(m) == SERVICE]
         kept += _routes(after if share.last else before, after, service, share.weight)
+    kept += _still_called(old, new, shares)
     _refuse_duplicates(kept, shares)
-    return [_open_for_callers(m, shares) if m["kind"] == "NetworkPolicy" else m for m in kept]
+    policies = [m for m in (*old, *new) if m["kind"] == "NetworkPolicy"]
+    return [_open_for_callers(m, policies, shares) if m["kind"] == "NetworkPolicy" else m for m in kept]
 
 
 def image_of(manifests: Sequence[Object], service: str) -> str:
@@ -82,6 +84,20 @@ def _old_version(before: Sequence[Object], after: Sequence[Object]) -> list[Obje
     names = {(m["kind"], m["metadata"]["name"]) for m in needed}
     mine = [m for m in before if m["kind"] not in ("HTTPRoute", "Job") and (m["kind"], m["metadata"]["name"]) not in names]
     return [*mine, *needed]
+
+
+def _still_called(old: Sequence[Object], new: Sequence[Object], callers: Iterable[str]) -> list[Object]:
+    """Return the services that the new release lacks, but that old versions call, directly or through each other."""
+    gone, names = set(map(service_of, old)) - set(map(service_of, new)), list(callers)
+    for name in names:  # grows meanwhile
+        rules = [rule for m in old if m["kind"] == "NetworkPolicy" and service_of(m) == name for rule in m["spec"].get("egress") or []]
+        names += sorted({_service_in(peer) for rule in rules for peer in rule.get("to") or []} & gone - set(names))
+    return [m for m in old if service_of(m) in gone.intersection(names) and m["kind"] != "Job"]
+
+
+def _service_in(peer: Object) -> str:
+    """Return the service of this namespace that a peer of a NetworkPolicy names, or ""."""
+    return "" if "namespaceSelector" in peer else str((peer.get("podSelector") or {}).get("matchLabels", {}).get(NAME, ""))
 
 
 def _kept_large(manifest: Object, pods: int) -> Object:
@@ -138,12 +154,14 @@ def _divided(rule: Object, beside: Object, weight: int) -> list[Object]:
     return [testers, rule | {"backendRefs": [rule["backendRefs"][0] | {"weight": 100 - weight}, beside | {"weight": weight}]}]
 
 
-def _open_for_callers(policy: Object, services: Iterable[str]) -> Object:
-    """Permit a connection from the new pods of a service wherever it is permitted from the old ones."""
-    rules = []
-    for rule in policy["spec"].get("ingress") or []:
+def _open_for_callers(policy: Object, policies: Iterable[Object], services: Container[str]) -> Object:
+    """Admit the callers that either release has in its ``policies``, and the new pods of ``services`` wherever their old ones are admitted."""
+    rules, own = [], list(policy["spec"].get("ingress") or [])
+    for other in (each for each in policies if each["metadata"]["name"] == policy["metadata"]["name"]):
+        own += [rule for rule in other["spec"].get("ingress") or [] if rule not in own and any(map(_service_in, rule.get("from") or []))]
+    for rule in own:
         peers = rule.get("from") or []
-        callers = [p for p in peers if (p.get("podSelector") or {}).get("matchLabels", {}).get(NAME) in services and "namespaceSelector" not in p]
+        callers = [peer for peer in peers if _service_in(peer) in services]
         rules.append(rule | {"from": [*peers, *map(_marked, callers)]} if callers else rule)
     return policy | {"spec": policy["spec"] | {"ingress": rules}} if rules else policy
 

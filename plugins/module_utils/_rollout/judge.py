@@ -100,10 +100,10 @@ def judge(intervals: Sequence[Interval], needed: int, passed: float = 1.0, budge
         return Verdict(HOLD, f"{doubt}; this may be chance, so more requests are counted")
     if old.requests and min(old.failed / old.requests, new.failed / new.requests) > _BROKEN:
         return Verdict(HOLD, f"both versions fail: {_share(new.failed, new.requests)} of the requests to the new one")
-    if not old.requests and new.failed / new.requests > _BROKEN:
-        return Verdict(HOLD, f"{_share(new.failed, new.requests)} of the requests to the new version failed, and the old one had none to compare with")
     if budget and passed >= 1 and (excess := _excess(new, budget)):
         return Verdict(BAD, excess)
+    if not old.requests:
+        return Verdict(HOLD, f"{_share(new.failed, new.requests)} of the requests to the new version failed, and the old one had none to compare with")
     return Verdict(GOOD, f"{new.requests:.0f} requests to the new version, {_share(new.failed, new.requests)} failed")
 
 

@@ -19,19 +19,39 @@ from ansible_collections.slipway.platform.plugins.module_utils._rollout.traffic 
 
 _PODS = "$pods"
 _OF_THE_PROGRAM = ("CrashLoop", "OOMKilled", "ContainerCannotRun", "StartupProbeFailed", "LivenessProbeFailed")
+_OF_THE_NODE = ("Unknown", "ContainerStatusUnknown")
+"""The reasons that a container has after its node was restarted."""
+_NO_METRICS = "there are no metrics: set observability_profile to minimal"
 
 
 def verdict(traffic: Traffic | None, monitoring: Monitoring | None, strategy: Strategy, new: Window, old: Window) -> Verdict:
     """Judge the new version by its responses within ``new``, those of the old version within ``old``, and the service's own queries."""
     if traffic is None:
-        return Verdict(UNKNOWN, "there are no metrics: set observability_profile to minimal")
+        return Verdict(UNKNOWN, _NO_METRICS)
     try:
         lasted = (new.end - new.start) / max(1, strategy.least_seconds)
-        measured = judge(_intervals(traffic, strategy.service, new, old), strategy.requests, lasted, strategy.budget)
-        own = [_own(monitoring, query, strategy.service) for query in strategy.queries]
+        intervals = _intervals(traffic, strategy.service, new, old)
+        measured = judge(intervals, strategy.requests, lasted, strategy.budget)
+        sampled = sum(each.new.requests for each in intervals) >= strategy.requests
+        own = [_own(monitoring, query, strategy.service, sampled, lasted >= 1) for query in strategy.queries]
     except SlipwayError as error:
-        return Verdict(UNKNOWN, f"the metrics can't be read: {error.message}")
+        return _unreadable(error)
     return next((each for outcome in (BAD, UNKNOWN, HOLD) for each in (measured, *own) if each.outcome == outcome), measured)
+
+
+def baseline(traffic: Traffic | None, strategy: Strategy, window: Window) -> Verdict:
+    """Tell whether the old version got enough requests within the window for a comparison with it."""
+    if traffic is None:
+        return Verdict(UNKNOWN, _NO_METRICS)
+    try:
+        requests = sum(each.requests for each in traffic.requests(strategy.service, False, window).values())
+    except SlipwayError as error:
+        return _unreadable(error)
+    return Verdict(GOOD if requests >= strategy.requests else HOLD, f"{requests:.0f} of {strategy.requests} requests to the old version")
+
+
+def _unreadable(error: SlipwayError) -> Verdict:
+    return Verdict(UNKNOWN, f"the metrics can't be read: {error.message}")
 
 
 def broken(pods: Iterable[Object], since: float) -> str:
@@ -39,6 +59,8 @@ def broken(pods: Iterable[Object], since: float) -> str:
     for pod in pods:
         for container in (pod.get("status") or {}).get("containerStatuses") or []:
             ended = (container.get("lastState") or {}).get("terminated") or {}
+            if ended.get("reason") in _OF_THE_NODE:
+                continue
             if container.get("restartCount") and ("finishedAt" not in ended or datetime.fromisoformat(ended["finishedAt"]).timestamp() >= since):
                 status = f"{ended.get('reason', 'an error')} (exit status {ended.get('exitCode', 'unknown')})"
                 return f"{pod['metadata']['name']} ended with {status} and was restarted"
@@ -53,15 +75,20 @@ def to_blame(facts: Mapping[str, Any], manifests: Iterable[Object], services: Co
     return [owner] if owner in services and facts.get("cause") in _OF_THE_PROGRAM else []
 
 
-def _own(monitoring: Monitoring | None, query: Query, service: str) -> Verdict:
+def _own(monitoring: Monitoring | None, query: Query, service: str, sampled: bool, over: bool) -> Verdict:
+    """Judge a query of the service. ``sampled``: the step has its requests. ``over``: it has lasted its time.
+
+    A share of a few requests may be too high by chance. A rate is too low until users have come, and until its range is filled.
+    """
     if monitoring is None:
         return Verdict(UNKNOWN, f"nothing can answer {query.query}: set observability_profile to minimal")
     value = monitoring.current(query.query.replace(_PODS, f"{name_beside(service)}-.+"))
     if value is None or math.isnan(value):
         return Verdict(UNKNOWN, f"{query.query} has no value")
-    if (query.max is not None and value > query.max) or (query.min is not None and value < query.min):
-        bound = f"at most {query.max:g}" if query.max is not None and value > query.max else f"at least {query.min:g}"
-        return Verdict(BAD, f"{query.query} is {value:g}, but must be {bound}")
+    if query.max is not None and value > query.max:
+        return Verdict(BAD if sampled or over else HOLD, f"{query.query} is {value:g}, but must be at most {query.max:g}")
+    if query.min is not None and value < query.min:
+        return Verdict(BAD if sampled and over else HOLD, f"{query.query} is {value:g}, but must be at least {query.min:g}")
     return Verdict(GOOD, "")
 
 

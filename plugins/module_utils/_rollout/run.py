@@ -91,7 +91,9 @@ class Rollout:
             with suppress(Overtaken):
                 if self._state.returns:
                     self._take_away({})
-                if not self._state.done and not self._state.paused:
+                if not self._state.done and self._state.paused:
+                    self._guard()
+                elif not self._state.done:
                     self._watch(until)
                 return self._complete() if self._state.done else self.stand()
 
@@ -118,8 +120,7 @@ class Rollout:
     # -- steps
 
     def _watch(self, until: float) -> None:
-        self._ask_old_versions()
-        self._apply(self._shares())
+        self._take_up()
         with ExitStack() as users:
             for each in self._state.services.values():
                 users.enter_context(self._world.load(each.strategy))
@@ -130,6 +131,19 @@ class Rollout:
                     return
                 self._client.sleep(_PAUSE)
                 self._shared.confirm()
+
+    def _guard(self) -> None:
+        """Look at the services of a paused rollout once. It begins no step, but a bad version must not keep its users."""
+        serving = [name for name, each in self._state.services.items() if each.step > 0]
+        if serving:
+            self._take_up()
+        for name in serving:
+            self._judge(name, self._state.services[name])
+
+    def _take_up(self) -> None:
+        """Apply the current steps: the release may be new, or a run may have been killed before it applied them."""
+        self._ask_old_versions()
+        self._apply(self._shares())
 
     def _ask_old_versions(self) -> None:
         """Before a migration, store which requests of the smoke test the old version answers rightly."""
@@ -144,26 +158,42 @@ class Rollout:
         """Look at a service, and begin its next step if it is due. Return whether the state changed."""
         each = self._state.services[name]
         if each.step == 0:
-            return not each.done and self._test(name, each)
-        broken = measure.broken(self._pods(each.strategy), each.since)
+            return not each.done and self._has_baseline(name, each) and self._test(name, each)
         over = self._world.now() - each.since >= each.strategy.least_seconds
+        unproven = self._judge(name, each).outcome != GOOD
+        # Blue/green also works without metrics, but a load test that measured nothing has not passed.
+        waits = unproven and (each.strategy.compares or each.strategy.load > 0)
+        return over and not each.done and not waits and self._move(name, unproven)
+
+    def _judge(self, name: str, each: Stage) -> Verdict:
+        """Return the verdict on a version that has users, and take it away if it is bad."""
+        broken = measure.broken(self._pods(each.strategy), each.since)
         verdict = Verdict(BAD, broken) if broken else self._verdict(each)
         if verdict.outcome == BAD:
             self._reject([name], verdict.reason)
+        self._show(name, each, verdict)
+        return verdict
+
+    def _show(self, name: str, each: Stage, verdict: Verdict) -> None:
         if verdict.reason != self._reasons.get(name):
             self._reasons[name] = verdict.reason
             self._world.say(f"{name}: {each.weight} % of its users get release {self._number}: {verdict.reason}")
-        # Blue/green also works without metrics, but a load test that measured nothing has not passed.
-        unproven = verdict.outcome != GOOD and (each.strategy.compares or each.strategy.load > 0)
-        return over and not each.done and not unproven and self._move(name)
+
+    def _has_baseline(self, name: str, each: Stage) -> bool:
+        """After the switch of blue/green, the old version gets no requests. So a load test first sends them to it."""
+        if each.strategy.compares or not each.strategy.load:
+            return True
+        verdict = measure.baseline(self._world.traffic, each.strategy, Window(each.since, self._world.now()))
+        self._show(name, each, verdict)
+        return verdict.outcome == GOOD
 
     def _test(self, name: str, each: Stage) -> bool:
         """Test the new version. If its migration broke the old one, there is no way back: all users get it at once."""
         cluster, tests, place = self._world.cluster, each.strategy.smoke, (each.strategy.url, self._world.ca_file)
         if fault := smoke.fault(cluster, tests, self._pods(each.strategy), *place):
-            self._reject([name], fault)
+            self._fail_test(name, fault)
         if fault := smoke.lockout(cluster, tests, each.answered or (), *place):
-            text = f"the migration of {name} breaks the old version: since it ran, {fault}"
+            text = f"the migration of {name} breaks the old version: since it ran, {fault.text}"
             self._shared.store(replace(self._state.completed(), fault=text, rejected=(name,), locked_out=True))
             self._world.say(f"{text}; all users get release {self._number} now")
             return True
@@ -175,13 +205,13 @@ class Rollout:
         old = new if each.weight < 100 else Window(2 * new.start - new.end, new.start)
         return measure.verdict(self._world.traffic, self._world.monitoring, each.strategy, new, old)
 
-    def _move(self, name: str) -> bool:
+    def _move(self, name: str, unproven: bool = False) -> bool:
         """Begin the next step of a service. More pods start before they get more requests."""
         each = self._state.services[name]
         if not each.last:
             ahead = self._share(each, each.strategy.steps[each.step + 1])
             self._apply(self._shares() | {name: replace(ahead, weight=each.weight)})
-        self._shared.store(self._state.moved(name, self._world.now()))
+        self._shared.store(self._state.moved(name, self._world.now(), unproven))
         if not each.last:
             self._apply(self._shares())
         return True
@@ -208,10 +238,13 @@ class Rollout:
         suites: dict[str, list[str]] = {}
         for name, each in self._state.services.items():
             if fault := smoke.fault(self._world.cluster, replace(each.strategy.smoke, command=()), (), each.strategy.url, self._world.ca_file):
-                self._reject([name], fault)
-            for suite in each.strategy.suites:
+                self._fail_test(name, fault)
+            for suite in each.passed:
                 suites.setdefault(suite, []).append(image_of(self._new, name))
         return [{"suite": suite, "images": images} for suite, images in suites.items()]
+
+    def _fail_test(self, name: str, fault: smoke.Fault) -> NoReturn:
+        self._reject([name] if fault.blames else [], fault.text if fault.blames else f"{name}: {fault.text}")
 
     def _reject(self, services: Iterable[str], reason: str, facts: Mapping[str, Any] | None = None) -> NoReturn:
         self._shared.store(replace(self._state, fault=reason, rejected=tuple(services), locked_out=False))

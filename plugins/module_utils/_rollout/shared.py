@@ -24,7 +24,7 @@ class Shared:
         self._place = (client, namespace, name)
         *self._earlier, self.new = revisions
         self.old = history.current(self._earlier)
-        self.state = _state_of(self.new)
+        self.state = state_of(self.new)
 
     def store(self, state: State) -> None:
         """Store a state. Raise ``Overtaken`` if another run was first, and ``Conflict`` if that run released something else."""
@@ -55,11 +55,11 @@ class Shared:
             self.new = kept
             return
         newest = next(reversed(history.read(*self._place)), None)
-        if newest is None or newest.number != self.new.number or (newest.status == history.FAILED and not _state_of(newest).returns):
+        if newest is None or newest.number != self.new.number or (newest.status == history.FAILED and not state_of(newest).returns):
             raise Conflict(f"another run released something else, which ended the rollout of release {self.new.number}: see playbooks/status.yml")
-        self.new, self.state = newest, _state_of(newest)
+        self.new, self.state = newest, state_of(newest)
         raise Overtaken
 
 
-def _state_of(revision: Revision) -> State:
+def state_of(revision: Revision) -> State:
     return State.load(revision.rollout, f"the rollout of release {revision.number}")

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Unreachable
@@ -22,12 +23,21 @@ _SWITCHED_SECONDS = 15.0
 _NOBODY = (404, 502, 503, 504)
 
 
-def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_file: Path | None) -> str:
-    """Return the reason why the new version failed its smoke test, or "" if it passed."""
+@dataclass(frozen=True)
+class Fault:
+    """A failed test. ``blames``: the version is its cause, and not the cluster or this machine's way to it. ``late``: it may be the gateway's delay."""
+
+    text: str
+    blames: bool = True
+    late: bool = False
+
+
+def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_file: Path | None) -> Fault | None:
+    """Return the reason why the new version failed its smoke test, or None if it passed."""
     if smoke.command:
         pod = next((pod for pod in pods if is_ready(pod)), None)
         if pod is None:
-            return "no pod of the new version is ready"
+            return Fault("no pod of the new version is ready", blames=False)
         target = Target(pod["metadata"]["namespace"], pod["metadata"]["name"], pod["spec"]["containers"][0]["name"])
         started = cluster.clock()
         try:
@@ -35,7 +45,9 @@ def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_f
         except (CommandFailed, Unreachable) as error:
             if isinstance(error, Unreachable) and cluster.clock() - started < smoke.timeout:
                 raise  # a lost connection says nothing about the version, so the next run repeats the test
-            return f"its smoke test failed: {error.message}"
+            return Fault(f"its smoke test failed: {error.message}")
+    if not smoke.requests:
+        return None
     return _fault_of_requests(cluster, smoke.requests, Site(url, ca_file), {HEADER: NEXT}, (_SWITCHED_SECONDS, max(_ROUTED_SECONDS, smoke.timeout)))
 
 
@@ -45,30 +57,30 @@ def answered(smoke: Smoke, url: str, ca_file: Path | None) -> tuple[int, ...]:
     return tuple(number for number, request in enumerate(smoke.requests) if _wrong(site, request, {}) is None)
 
 
-def lockout(cluster: Cluster, smoke: Smoke, before: Sequence[int], url: str, ca_file: Path | None) -> str:
-    """Return the reason why the old version no longer works, although it answered the requests ``before``; "" if it does."""
+def lockout(cluster: Cluster, smoke: Smoke, before: Sequence[int], url: str, ca_file: Path | None) -> Fault | None:
+    """Return the reason why the old version no longer works, although it answered the requests ``before``; None if it does."""
+    if not before:
+        return None
     return _fault_of_requests(cluster, [smoke.requests[number] for number in before], Site(url, ca_file), {}, (_SWITCHED_SECONDS, _SWITCHED_SECONDS))
 
 
-def _fault_of_requests(cluster: Cluster, requests: Sequence[Request], site: Site, headers: Mapping[str, str], patience: tuple[float, float]) -> str:
+def _fault_of_requests(cluster: Cluster, requests: Sequence[Request], site: Site, headers: Mapping[str, str], patience: tuple[float, float]) -> Fault | None:
     """Repeat the requests until all responses are right, or for this time: after wrong responses, and after none."""
     started = cluster.clock()
     while wrong := next(filter(None, (_wrong(site, request, headers) for request in requests)), None):
-        text, responded = wrong
-        if cluster.clock() - started >= patience[0 if responded else 1]:
-            return text
+        if cluster.clock() - started >= patience[1 if wrong.late else 0]:
+            return wrong
         cluster.sleep(1.0)
-    return ""
+    return None
 
 
-def _wrong(site: Site, request: Request, headers: Mapping[str, str]) -> tuple[str, bool] | None:
-    """Return what is wrong with the response, and whether a version of the service gave it."""
+def _wrong(site: Site, request: Request, headers: Mapping[str, str]) -> Fault | None:
     try:
         status, body = site.get(request.path, headers)
     except FAILURES as error:
-        return f"{request.path} gave no response: {error}", False
+        return Fault(f"{request.path} gave no response: {error}", blames=False, late=True)
     if status != request.status:
-        return f"{request.path} answered {status} instead of {request.status}", status not in _NOBODY
+        return Fault(f"{request.path} answered {status} instead of {request.status}", late=status in _NOBODY)
     if request.contains not in body.decode(errors="replace"):
-        return f"the response to {request.path} does not contain {request.contains!r}", True
+        return Fault(f"the response to {request.path} does not contain {request.contains!r}")
     return None

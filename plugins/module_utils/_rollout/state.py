@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -21,6 +21,7 @@ class Stage:
     """A service in its current step, which began at ``since``, in seconds since the epoch. ``done``: it waits for the other services.
 
     ``answered``: the requests of its smoke test that the old version answered rightly before the migration; None before that is known.
+    ``unproven``: its last step ended without enough requests for a verdict, which only blue/green permits.
     """
 
     strategy: Strategy
@@ -28,6 +29,7 @@ class Stage:
     since: float
     done: bool = False
     answered: tuple[int, ...] | None = None
+    unproven: bool = False
 
     @property
     def weight(self) -> int:
@@ -36,6 +38,11 @@ class Stage:
     @property
     def last(self) -> bool:
         return self.step == len(self.strategy.steps) - 1
+
+    @property
+    def passed(self) -> list[str]:
+        """The kinds of tests that the version has passed at the end."""
+        return [suite for suite in self.strategy.suites if not (self.unproven and suite == "rollout")]
 
 
 @dataclass(frozen=True)
@@ -70,10 +77,7 @@ class State:
         return all(each.done for each in self.services.values())
 
     def dump(self) -> str:
-        services = {
-            name: {"strategy": each.strategy.to_json(), "step": each.step, "since": round(each.since, 1), "done": each.done, "answered": each.answered}
-            for name, each in sorted(self.services.items())
-        }
+        services = {name: {**vars(each), "strategy": each.strategy.to_json(), "since": round(each.since, 1)} for name, each in self.services.items()}
         return json.dumps({**vars(self), _stored.FIELD: FORMAT.version, "services": services}, sort_keys=True)
 
     @classmethod
@@ -85,10 +89,20 @@ class State:
         later = (tuple(value.get("rejected", ())), value.get("locked_out", False), value.get("replaced", False))
         return cls(services, value["paused"], tuple(value["words"]), value["fault"], *later)
 
-    def moved(self, service: str, now: float) -> State:
+    def following(self, earlier: State, same: Container[str]) -> State:
+        """Return this first state with the steps that the services in ``same`` have reached in the rollout ``earlier``, and with its pause.
+
+        A changed feature flag, or a new version of another service, must not let their users start again, or move on without a person's word.
+        """
+        reached = {name: each for name, each in earlier.services.items() if name in same and each.strategy == self.services[name].strategy}
+        if not reached or earlier.fault or earlier.forced or earlier.replaced:
+            return self
+        return replace(self, services={**self.services, **reached}, paused=earlier.paused, words=earlier.words)
+
+    def moved(self, service: str, now: float, unproven: bool = False) -> State:
         """Return the state after the next step of a service began, or after its last one ended."""
         each = self.services[service]
-        after = replace(each, done=True) if each.last else replace(each, step=each.step + 1, since=now)
+        after = replace(each, done=True, unproven=unproven) if each.last else replace(each, step=each.step + 1, since=now)
         return replace(self, services={**self.services, service: after})
 
     def completed(self) -> State:
@@ -107,4 +121,5 @@ class State:
 
 def _stage(value: Mapping[str, Any]) -> Stage:
     answered = value.get("answered", ())
-    return Stage(Strategy.from_json(value["strategy"]), value["step"], value["since"], value["done"], None if answered is None else tuple(answered))
+    later = (None if answered is None else tuple(answered), value.get("unproven", False))
+    return Stage(Strategy.from_json(value["strategy"]), value["step"], value["since"], value["done"], *later)

@@ -105,9 +105,14 @@ class Strategy:
         return self.strategy == _CANARY
 
     @property
+    def has_users(self) -> bool:
+        """Tell whether the new version gets users while the old one still runs."""
+        return self.strategy != _ROLLING
+
+    @property
     def suites(self) -> list[str]:
-        """The kinds of tests that a version has passed at the end, as policies name them."""
-        known = {"integration": self.smoke.command, "smoke": self.smoke.requests, "load": self.load, "rollout": self.strategy != _ROLLING}
+        """The kinds of tests that a version gets, as policies name them."""
+        known = {"integration": self.smoke.command, "smoke": self.smoke.requests, "load": self.load, "rollout": self.has_users}
         return [suite for suite, wanted in known.items() if wanted]
 
     @property
@@ -118,6 +123,6 @@ class Strategy:
     @property
     def steps(self) -> tuple[int, ...]:
         """The weights of all steps. The first has no users: the new version starts, and is tested."""
-        if self.strategy == _ROLLING:
+        if not self.has_users:
             return (0,)
         return (0, *(self.weights if self.compares else (100,)))

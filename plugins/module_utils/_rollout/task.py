@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
@@ -18,22 +18,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.connection i
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.monitoring import Monitoring, Pages
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import DEPLOYMENT, Cluster
+from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, history, plan, ready
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, history
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import release as releases
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import release_request
-from ansible_collections.slipway.platform.plugins.module_utils._rollout import migration
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.compose import changed_services, image_of
+from ansible_collections.slipway.platform.plugins.module_utils._rollout import begin
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.records import Records
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.run import Outcome, Rollout, World
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.shared import Shared
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.state import Stage, State
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.strategy import Migration, Strategy
+from ansible_collections.slipway.platform.plugins.module_utils._rollout.strategy import Strategy
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.traffic import Gateway, LoadBalancer, Traffic
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
@@ -46,6 +43,7 @@ class Result(releases.Result):
     """``waits``: the rollout goes on with a later run, not before ``next_time``. ``services``: those that do not have the new version completely.
 
     ``lines``: the same for people. ``tests``: the images that passed each kind of test. ``decided``: the decision of a person was stored.
+    ``begun``, in check mode: an earlier run began the rollout of the same manifests.
     """
 
     waits: bool = False
@@ -54,6 +52,7 @@ class Result(releases.Result):
     lines: list[str] = field(default_factory=list)
     tests: list[dict[str, Any]] = field(default_factory=list)
     decided: bool = False
+    begun: bool = False
 
     @property
     def changed(self) -> bool:
@@ -71,22 +70,22 @@ def rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resul
         return _plain(releases.nothing(request))
     client = Client(connect(kubeconfig))
     wanted = request.apply
-    if check and wanted.manifests:
-        return _plain(releases.release(client, request, progress))
-    world = _world(client, params, progress)
     revisions = history.read(client, wanted.namespace, wanted.name)
     old, begun = history.current(revisions), history.beginning(revisions)
+    goes_on = begun is not None and begun.digest == history.digest_of(wanted.manifests)
+    if check and wanted.manifests:
+        return replace(_plain(releases.release(client, request, progress)), begun=goes_on)
+    world = _world(client, params, progress)
     delivered = []
     if wanted.manifests:
         history.refuse_secret_values(wanted.manifests)
-        goes_on = begun is not None and begun.digest == history.digest_of(wanted.manifests)
-        strategies = [] if goes_on else _strategies(client, wanted, old, params["strategies"], progress)
+        strategies = [] if goes_on else begin.strategies(client, wanted, old, params["strategies"], params["word"] == "full", progress)
         if not goes_on and not strategies:
             return _plain(releases.release(client, request, progress))
         engine.ensure_namespace(client, wanted)
         delivered.append(releases.deliver(client, request, progress))
         if not goes_on:
-            revisions.append(_begin(world, wanted, revisions, strategies))
+            revisions.append(begin.record(world, wanted, revisions, strategies))
     elif begun is None:
         if params["word"]:
             raise InvalidInput(f"no rollout of {wanted.name} is in progress, so there is nothing to {params['word']}")
@@ -96,43 +95,6 @@ def rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resul
     outcome = way.stand() if check else _go_on(way, shared, params)
     serving = old if shared.state.returns else shared.new
     return _result(client, replace(outcome, applied=[*delivered, *outcome.applied]), serving.number if serving else 0, decided=bool(params["word"]))
-
-
-def _strategies(client: Client, wanted: plan.Request, old: Revision | None, given: Sequence[Mapping[str, Any]], progress: Progress) -> list[Strategy]:
-    """Return the strategies of the services that get new pods, and need more than a plain release for that."""
-    before, found = old.manifests if old else (), []
-    changed = changed_services(before, wanted.manifests, [each["service"] for each in given])
-    for strategy in map(Strategy.from_json, given):
-        name = strategy.service
-        if name not in changed and not migration.pending(before, wanted.manifests, name):
-            continue
-        if not image_of(before, name):
-            strategy = replace(strategy.at_once(), migration=Migration())
-        elif name not in changed:
-            strategy = strategy.at_once()
-        elif strategy.beside and not _is_ready(client, wanted.namespace, name):
-            progress(f"{name}: its running version is not ready, so there is nothing to compare the new one with; it is replaced at once")
-            strategy = strategy.at_once()
-        if strategy.suites or strategy.migration.plan:
-            found.append(strategy)
-    return found
-
-
-def _begin(world: World, wanted: plan.Request, revisions: Sequence[Revision], strategies: Sequence[Strategy]) -> Revision:
-    """Check the key and the migrations, and record the release with the first state of its rollout."""
-    client = world.cluster.client
-    if world.records:
-        world.records.check()
-    if old := history.current(revisions):
-        for each in strategies:
-            migration.check(client, wanted, old.manifests, each, world.say)
-    state = State({each.service: Stage(each, 0, world.now()) for each in strategies})
-    return history.begin(client, wanted.namespace, wanted.name, revisions, wanted.manifests, 0, state.dump())
-
-
-def _is_ready(client: Client, namespace: str, name: str) -> bool:
-    live = client.get(DEPLOYMENT, namespace, name)
-    return live is not None and ready.verdict(live).state == "ready"
 
 
 def _go_on(way: Rollout, shared: Shared, params: Mapping[str, Any]) -> Outcome:

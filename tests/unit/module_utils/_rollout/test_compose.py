@@ -84,6 +84,33 @@ def test_new_pods_may_call_what_the_old_ones_may(tmp_path):
         assert any("namespaceSelector" not in peer and selects(peer["podSelector"]["matchLabels"], caller) for peer in peers)
 
 
+def release(folder, digit, **texts):
+    services = [score.write(folder / digit / name, text) for name, text in texts.items()]
+    return score.render(services, images={name: f"localhost:5001/{name}@sha256:{digit * 64}" for name in texts}, bindings=[], secrets=[]).definitions
+
+
+def admitted(step, service, caller):
+    labels = named(step, "Deployment", caller)["spec"]["template"]["metadata"]["labels"]
+    peers = [peer for rule in named(step, "NetworkPolicy", service)["spec"].get("ingress", []) for peer in rule["from"]]
+    return any("namespaceSelector" not in peer and selects(peer["podSelector"]["matchLabels"], labels) for peer in peers)
+
+
+STOCK = CALLER.replace("name: desk", "name: stock").partition("resources:")[0]
+
+
+@pytest.mark.parametrize("others", [{"stock": STOCK}, {}], ids=["no longer called", "removed"])
+def test_the_old_version_keeps_the_services_that_it_calls(tmp_path, others):
+    old = release(tmp_path, "1", shop=SCORE + "  stock: {type: service}\n", stock=STOCK, unused=STOCK.replace("stock", "unused"))
+    step = compose(old, release(tmp_path, "2", shop=SCORE, **others), {"shop": Share(5, 1)})
+    assert admitted(step, "stock", "shop")
+    assert sorted(m["metadata"]["name"] for m in step if m["kind"] == "Service") == ["shop", "shop-next", "stock"]
+
+
+def test_the_old_version_admits_a_new_caller(tmp_path):
+    step = compose(release(tmp_path, "1", shop=SCORE), release(tmp_path, "2", shop=SCORE, desk=CALLER), {"shop": Share(5, 1)})
+    assert admitted(step, "shop", "desk")
+
+
 def test_the_name_of_the_new_version_must_be_free(tmp_path):
     services = [score.write(tmp_path / name, SCORE.replace("name: shop", f"name: {name}")) for name in ("shop", "shop-next")]
     images = [{name: f"localhost:5001/{name}@sha256:{digit * 64}" for name in ("shop", "shop-next")} for digit in "12"]

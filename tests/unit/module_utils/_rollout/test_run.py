@@ -5,7 +5,7 @@ import re
 from http.server import BaseHTTPRequestHandler
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Rejected
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, NotReady, Rejected
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
 from ansible_collections.slipway.platform.plugins.module_utils._rollout import task
 from support import kube_api
@@ -14,6 +14,9 @@ from support.serving import serving
 
 BLUE_GREEN = SCORE.replace("{strategy: canary, seconds: 60, requests: 100}", "{strategy: blueGreen, keepSeconds: 120}")
 TESTED = SCORE.replace("rollout: {strategy: canary, seconds: 60, requests: 100}", "smoke: {command: [check]}")
+LOADED = BLUE_GREEN.replace("keepSeconds", "load: 50, keepSeconds")
+FLAGGED = SCORE + "  flags: {type: flags}\n"
+SHOP = "/apis/apps/v1/namespaces/hello/deployments/shop"
 PLANNED = SCORE.replace("  rollout:", "  migrate: {args: [migrate], plan: [show, sql], compatible: [Orders.old]}\n    rollout:")
 
 
@@ -28,14 +31,14 @@ def go(town, tmp_path, monkeypatch):
     """Run the module with a version of the service, or without one."""
     town.folder.mkdir()
 
-    def run(rendered=None, **options):
+    def run(rendered=None, check=False, **options):
         client = town.client()
         monkeypatch.setattr(task, "Client", lambda _transport: client)
         monkeypatch.setattr(task, "_world", lambda *_: town.world(client))
         values = {"definitions": rendered.definitions, "strategies": rendered.strategies} if rendered else {"definitions": [], "strategies": []}
         defaults = {"src": [], "secret_files": [], "timeout": 30, "force": False, "word": None, "by": "", "patience": 300, "monitoring": {}, "ca_file": None}
         fixed = {"kubeconfig": str(town.api.kubeconfig(town.folder)), "name": "hello", "namespace": "hello"}
-        return task.rollout({**fixed, **defaults, **values, **options}, False, lambda line: None)
+        return task.rollout({**fixed, **defaults, **values, **options}, check, lambda line: None)
 
     return run
 
@@ -112,6 +115,12 @@ def test_a_container_that_ended_is_a_fault(town, go, tmp_path):
         go(version(tmp_path, "2"))
 
 
+def test_a_restart_of_the_node_is_no_fault(town, go, tmp_path):
+    go(version(tmp_path, "1"))
+    town.ended, town.cause = "2024-01-01T00:00:00Z", "Unknown"
+    assert not go(version(tmp_path, "2")).waits
+
+
 def test_a_container_may_restart_before_the_first_user(town, go, tmp_path):
     go(version(tmp_path, "1"))
     town.ended = "2023-01-01T00:00:00Z"
@@ -157,6 +166,36 @@ def test_a_person_pauses_and_resumes(town, go, tmp_path):
     assert not go(word="resume", by="ada").waits
     kept = history.read(town.client(), "hello", "hello")[-1].rollout
     assert re.findall(r'"by": "ada", "word": "(\w+)"', kept) == ["pause", "resume"]
+
+
+def test_a_paused_version_that_fails_is_taken_away(town, go, tmp_path):
+    go(version(tmp_path, "1"))
+    go(version(tmp_path, "2"), patience=0)
+    go(word="pause", by="ada")
+    town.users, town.now = Users(failed=1.0), town.now + 600
+    with pytest.raises(Rejected, match="to the new version failed"):
+        go()
+    assert town.weight == 0
+
+
+def test_a_changed_flag_keeps_the_step_and_the_pause(town, go, tmp_path):
+    go(version(tmp_path, "1", FLAGGED))
+    go(version(tmp_path, "2", FLAGGED), patience=70)
+    go(word="pause", by="ada")
+    flagged = version(tmp_path, "2", FLAGGED)
+    [flags] = [each for each in flagged.definitions if each.get("data", {}).get("type") == "flags"]
+    flags["data"]["more"] = "changed"
+    assert "paused by ada" in go(flagged).lines[0]
+    assert town.api.objects[f"/api/v1/namespaces/hello/configmaps/{flags['metadata']['name']}"]["data"]["more"] == "changed"
+    assert not go(word="resume", by="ada").waits
+    assert [weight for _, weight in town.weights] == [5, 25, 50, 0]
+
+
+def test_check_mode_knows_the_rollout_that_has_begun(go, tmp_path):
+    go(version(tmp_path, "1"))
+    assert not go(version(tmp_path, "2"), check=True).begun
+    go(version(tmp_path, "2"), patience=0)
+    assert [go(version(tmp_path, digit), check=True).begun for digit in "123"] == [False, True, False]
 
 
 def test_a_person_aborts(town, go, tmp_path):
@@ -220,11 +259,57 @@ def test_a_bad_setting_does_not_reject_the_image_that_runs(town, go, tmp_path):
 
 
 def test_a_load_test_without_figures_has_not_passed(town, go, tmp_path):
-    loaded = BLUE_GREEN.replace("keepSeconds", "load: 10, keepSeconds")
-    go(version(tmp_path, "1", loaded))
+    go(version(tmp_path, "1", LOADED))
     town.measured = False
-    assert go(version(tmp_path, "2", loaded), patience=200).waits
+    assert go(version(tmp_path, "2", LOADED), patience=200).waits
     assert town.signed == []
+
+
+@pytest.mark.parametrize("users", [Users(failed=0.15, since=0), Users(slow=1.0, since=0)], ids=["15 % fail", "slow"])
+def test_a_load_test_of_blue_green_measures_the_old_version_first(town, go, tmp_path, users):
+    """Nobody but the run sends requests."""
+    go(version(tmp_path, "1", LOADED))
+    town.users, town.now = users, 0
+    with pytest.raises(Rejected, match="of those to the old one"):
+        go(version(tmp_path, "2", LOADED))
+    assert town.signed == [("rejected", "2")]
+
+
+@pytest.mark.parametrize(("measured", "rate", "signed"), [(True, 50, [("rollout", "2")]), (True, 0, []), (False, 50, [])])
+def test_blue_green_is_signed_only_with_a_verdict(town, go, tmp_path, measured, rate, signed):
+    go(version(tmp_path, "1", BLUE_GREEN))
+    town.measured, town.users.rate = measured, rate
+    go(version(tmp_path, "2", BLUE_GREEN))
+    assert (image(town), town.signed) == ("2", signed)
+
+
+def queried(bound):
+    return SCORE.replace("requests: 100", f"requests: 100, queries: [{{query: orders, {bound}}}]")
+
+
+@pytest.mark.parametrize("bound", ["min: 2", "max: 0.5"])
+def test_a_query_may_leave_its_bounds_for_the_first_requests(town, go, tmp_path, bound):
+    go(version(tmp_path, "1"))
+    town.meanwhile = lambda: setattr(town, "value", 3 if "min" in bound else 0)
+    assert not go(version(tmp_path, "2", queried(bound))).waits
+
+
+@pytest.mark.parametrize("bound", ["min: 2", "max: 0.5"])
+def test_a_query_that_stays_out_of_bounds_is_a_fault(town, go, tmp_path, bound):
+    go(version(tmp_path, "1"))
+    with pytest.raises(Rejected, match="orders is 1, but must be"):
+        go(version(tmp_path, "2", queried(bound)))
+    assert [weight for _, weight in town.weights] == [5, 0]
+
+
+def test_a_smoke_test_without_a_response_rejects_no_image(town, go, tmp_path):
+    go(version(tmp_path, "1"))
+    tested = version(tmp_path, "2", SCORE.replace("  rollout", "  smoke: {requests: [{path: /}]}\n    rollout"))
+    with serving(BaseHTTPRequestHandler) as url:
+        tested.strategies[0]["url"] = url
+    with pytest.raises(Rejected, match="shop: / gave no response"):
+        go(tested)
+    assert (image(town), town.signed) == ("1", [])
 
 
 def test_every_version_of_a_rolling_service_is_tested(town, go, tmp_path):
@@ -280,9 +365,27 @@ def test_a_newer_version_replaces_one_that_is_rolled_out(town, go, tmp_path):
 
 def test_a_broken_version_is_replaced_at_once(town, go, tmp_path):
     go(version(tmp_path, "1"))
-    town.api.objects["/apis/apps/v1/namespaces/hello/deployments/shop"]["status"]["availableReplicas"] = 0
+    town.api.objects[SHOP]["status"]["availableReplicas"] = 0
     go(version(tmp_path, "2"))
     assert (town.weights, image(town)) == ([], "2")
+
+
+def test_a_pod_that_starts_does_not_skip_the_steps(town, go, tmp_path):
+    go(version(tmp_path, "1"))
+    counts = town.api.objects[SHOP]["status"]
+    counts["availableReplicas"], town.meanwhile = 1, lambda: counts.update(availableReplicas=2)
+    go(version(tmp_path, "2"))
+    assert [weight for _, weight in town.weights] == [5, 25, 50, 0]
+
+
+def test_a_version_that_stays_partly_ready_needs_a_decision(town, go, tmp_path):
+    go(version(tmp_path, "1"))
+    town.api.objects[SHOP]["status"]["availableReplicas"] = 1
+    with pytest.raises(NotReady, match=r"shop is only partly ready.*rollout=full"):
+        go(version(tmp_path, "2"))
+    assert (image(town), status(town)) == ("1", {1: "deployed"})
+    go(version(tmp_path, "2"), word="full")
+    assert (image(town), town.weights) == ("2", [])
 
 
 def test_blue_green_switches_all_users_and_keeps_the_old_version(town, go, tmp_path):

@@ -40,7 +40,8 @@ def check(smoke, url="http://127.0.0.1:9/", pods=(READY,), execute=None):
     def sleep(seconds):
         now[0] += seconds
 
-    return fault(Cluster(None, execute, lambda: now[0], sleep), smoke, pods, url, None), now[0]
+    found = fault(Cluster(None, execute, lambda: now[0], sleep), smoke, pods, url, None)
+    return found.text if found else "", now[0]
 
 
 @pytest.mark.parametrize(
