@@ -116,6 +116,7 @@
     - name: Plan the promotion and ask every gate
       slipway.platform.promotion_plan:
         manifests: "{{ __release.diff | default([]) }}"
+        rolling_out: "{{ __release.begun | default(false) }}"
         save: "{{ (save | default(omit)) if ansible_check_mode else __promotion_kept }}"
         show: true
       register: __promotion_plan

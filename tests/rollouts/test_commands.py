@@ -47,6 +47,12 @@ def test_a_person_aborts_blue_green_while_a_run_watches(lane, row):
     assert (aborted.outcome, done.reason, lane.serving(), users.failed) == ("done", "aborted by ada", before, 0), aborted.shown + done.shown
 
 
+def test_a_load_test_of_blue_green_needs_no_users(lane):
+    before, rollout = lane.begin_with(), {"strategy": "blueGreen", "load": 50, "requests": 200, "keepSeconds": 20}
+    done = lane.release(service("slow", {"SLOW": "0.2"}, **rollout))
+    assert (done.outcome, "took longer than" in done.reason, lane.serving()) == ("taken away", True, before), done.shown
+
+
 def test_a_query_of_the_service_takes_a_version_away(lane):
     lane.begin_with()
     done = lane.release(service("large", queries=[{"query": 'max(container_memory_working_set_bytes{pod=~"$pods"})', "max": 1000}]), release_patience=120)
@@ -68,11 +74,12 @@ def test_a_migration_that_drops_a_column_needs_a_word_from_the_team(lane, tmp_pa
 
 def test_a_promotion_requires_the_signed_tests_and_refuses_a_rejected_image(tmp_path):
     key, source, policy = tmp_path / "ci.key", tmp_path / "source", tmp_path / "policy.yml"
-    subprocess.run(["openssl", "genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", key], check=True)
-    subprocess.run(["openssl", "pkey", "-in", key, "-pubout", "-out", tmp_path / "ci.pub"], check=True)
+    for own in (key, tmp_path / "ada.key"):
+        subprocess.run(["openssl", "genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", own], check=True)
+        subprocess.run(["openssl", "pkey", "-in", own, "-pubout", "-out", own.with_suffix(".pub")], check=True)
     required = [{"type": "tested", "suite": suite, "by": ["ci"]} for suite in ("integration", "smoke", "load", "rollout")]
-    rules = {"environment": "lane2", "from": "lane1", "keys": {"ci": "ci.pub"}, "records": {"by": ["ci"]}, "versions": {"accept": ["rc"]}}
-    policy.write_text(json.dumps(rules | {"gates": {"attestations": required}}))
+    rules = {"environment": "lane2", "from": "lane1", "keys": {"ci": "ci.pub", "ada": "ada.pub"}, "records": {"by": ["ci"]}, "versions": {"accept": ["rc"]}}
+    policy.write_text(json.dumps(rules | {"gates": {"attestations": required, "approvals": {"quorum": 1, "from": ["ada"]}}}))
     source.mkdir()
     signer, run = {"name": "ci", "key_file": str(key)}, secrets.token_hex(4)
     stage = Lane(1, promotion_signer=signer)
@@ -104,6 +111,9 @@ def test_a_promotion_requires_the_signed_tests_and_refuses_a_rejected_image(tmp_
     item, waiting = through_stage("good", patience=0)
     assert waiting.outcome == "waits", waiting.shown
     done = stage.run("playbooks/rollout.yml", services=[item])
+    assert promote(item).outcome == "failed", "nobody has approved it"
+    approved = prod.run("playbooks/approve.yml", plan=str(prod.folder / "plan.json"), signer="ada", key=str(tmp_path / "ada.key"))
+    assert approved.outcome == "done", approved.shown
     begun, ended = promote(item, release_patience=0), promote(item)
     assert (done.outcome, begun.outcome, ended.outcome, prod.serving()) == ("done", "waits", "done", "good"), done.shown + begun.shown + ended.shown
     assert len((prod.folder / "ledger.jsonl").read_text().splitlines()) == 1

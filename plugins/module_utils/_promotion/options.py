@@ -49,6 +49,7 @@ PROMOTION_PLAN: dict[str, Any] = {
     "moving_tags": {"type": "list", "elements": "str", "default": []},
     "plan": {"type": "path"},
     "begun": {"type": "path"},
+    "rolling_out": {"type": "bool", "default": False},
     "save": {"type": "path"},
     "show": {"type": "bool", "default": True},
     "signer": {**SIGNER, "required": False},
@@ -132,7 +133,8 @@ def plan_request(params: Mapping[str, Any], carry: prepare.Carry) -> prepare.Req
     sources = tuple(map(Source.from_params, params["environments"]))
     records = signer(params["signer"]) if params["signer"] else None
     begun = plan.read(Path(params["begun"])) if params["begun"] and Path(params["begun"]).exists() else None
-    return prepare.Request(params["environment"], Path(params["policy"]), services, requester, sources, params["manifests"], saved, begun, carry, records)
+    policy_file, manifests = Path(params["policy"]), params["manifests"]
+    return prepare.Request(params["environment"], policy_file, services, requester, sources, manifests, saved, begun, carry, records, params["rolling_out"])
 
 
 def wanted(params: Mapping[str, Any], now: datetime) -> tuple[say.Wanted, ...]:

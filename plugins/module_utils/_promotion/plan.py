@@ -117,15 +117,18 @@ def read(path: Path) -> Saved:
     return saved
 
 
-def verify(planned: Plan, now: Plan) -> list[str]:
+def verify(planned: Plan, now: Plan, rolling_out: bool = False) -> list[str]:
     """Return the changes since a plan was made as texts; empty if the current plan is the same.
 
     Results of an interrupted run of the plan are no changes: a tag that already has the planned digest, or the release of the whole plan.
+    ``rolling_out``: the release has begun and waits between two steps, so each service may have either digest.
     """
     now = replace(now, changes=tuple(_resumed(change, planned.changes) for change in now.changes))
     if _released(planned, now):
         state = replace(now.state, revision=planned.state.revision, running=planned.state.running)
         now = replace(now, manifests=planned.manifests, state=state)
+    elif rolling_out and _between(planned, now):
+        now = replace(now, manifests=planned.manifests, state=replace(now.state, running=planned.state.running))
     found = [*_of_the_whole(planned, now), *_of_the_changes(planned, now), *_of_the_state(planned.state, now.state)]
     if not found and planned.hash != now.hash:
         found.append("the plan")  # a field that no check above covers, so this is not the approved plan
@@ -143,6 +146,11 @@ def _released(planned: Plan, now: Plan) -> bool:
     """Return whether the cluster already runs all planned digests, one or more revisions later, with no change of the manifests left."""
     wanted = {change.service: change.digest for change in planned.changes}
     return not now.manifests and now.state.revision > planned.state.revision and now.state.running == wanted
+
+
+def _between(planned: Plan, now: Plan) -> bool:
+    """Return whether each service has its planned digest, or still the one from before the plan."""
+    return all(now.state.running.get(one.service) in (one.digest, planned.state.running.get(one.service)) for one in planned.changes)
 
 
 def _of_the_whole(planned: Plan, now: Plan) -> Iterator[str]:

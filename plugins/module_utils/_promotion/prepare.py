@@ -45,6 +45,7 @@ class Request:
     """``carry``: previews the registry's work (``image_promote`` in check mode). ``saved``: the plan that must still apply. ``signer``: the record's signer.
 
     ``begun``: the plan of an earlier run. If it matches this request and still applies, it is continued, so that its approvals count.
+    ``rolling_out``: the rollout of the requested release has begun, so ``manifests`` is only the rest of their change.
     """
 
     environment: str
@@ -57,6 +58,7 @@ class Request:
     begun: Saved | None = None
     carry: Carry | None = None
     signer: Signer | None = None
+    rolling_out: bool = False
 
 
 @dataclass(frozen=True)
@@ -109,7 +111,7 @@ def prepare(request: Request, connect: Connect, now: datetime) -> Prepared:
         return _recorded(request.saved)
     today = _plan(request, policy, here, connect)
     held = request.saved or request.begun
-    differs = tuple(verify(held.plan, today)) if held else ()
+    differs = tuple(verify(held.plan, today, request.rolling_out)) if held else ()
     since = differs if request.saved else ()
     plan = held.plan if held and not differs else today  # the approvals are for its hash
     judged = [_judge(change, plan, policy, list(looked.values()), trust, connect, now) for change in plan.changes]

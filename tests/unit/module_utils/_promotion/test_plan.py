@@ -93,6 +93,15 @@ def test_what_is_not_the_release_that_was_planned_is_a_change(now: Plan) -> None
     assert plans.verify(PLAN, now) != []
 
 
+@pytest.mark.parametrize(
+    ("state", "holds"),
+    [(PLAN.state, True), (State("f00", 7, {"hello": A}), True), (State("f00", 7, {"hello": C}), False), (State("f00", 8, {"hello": B}), False)],
+    ids=["beside the old version", "replacing it", "another digest", "another release since"],
+)
+def test_a_rollout_that_has_begun_is_no_change(state: State, holds: bool) -> None:
+    assert (plans.verify(PLAN, replace(PLAN, manifests="- weight: 5", state=state), rolling_out=True) == []) is holds
+
+
 def test_the_order_of_services_and_tags_is_no_difference_in_tags() -> None:
     assert with_hello(tags={"v1.4": B, "v1.4.0": ""}).hash == PLAN.hash
 

@@ -248,6 +248,20 @@ def test_a_killed_run_is_gone_on_with_under_the_approvals_of_its_plan(world: Wor
     assert world.plan().stands
 
 
+@pytest.mark.parametrize("kept", ["saved", "begun"])
+def test_a_waiting_rollout_goes_on_with_the_approvals_of_its_plan(world: World, kept: str) -> None:
+    digest = world.image("v1.4.0-rc.1")
+    world.soaked(digest)
+    first = world.plan(manifests="- 1\n+ 2")
+    world.approve(digest, first, "ada", "bob")
+    plan.save(first.plan, world.folder / "plan.json")
+    world.carry(first)
+    rest = {"manifests": "- 1\n- weight: 5\n+ 2", kept: plan.read(world.folder / "plan.json")}
+    assert world.plan(**rest).outcome == "deny"
+    again = world.plan(**rest, rolling_out=True)
+    assert (again.hash, again.outcome) == (first.hash, "allow"), said(again)
+
+
 def test_what_an_earlier_run_planned_is_not_gone_on_with_if_it_no_longer_holds(world: World) -> None:
     digest = world.image("v1.4.0-rc.1")
     world.soaked(digest)
