@@ -75,6 +75,12 @@
       block:
         - name: Check that a new pod is never open
           ansible.builtin.include_tasks: tasks/network_policies.yml
+
+        - name: Check the ports that pods have on their node
+          ansible.builtin.include_tasks: tasks/host_ports.yml
+          vars:
+            __server_node: "{{ kind_result.name }}-worker2"
+            __ports: {open: 18001, closed: 18002}
       always:
         - name: Remove the pods
           ansible.builtin.command:
