@@ -73,9 +73,9 @@ def test_wherever_a_run_ends_the_next_one_finishes_it(pebble: Pebble, tmp_path: 
     class CutError(Exception):
         pass
 
-    def cut(wire: Wire, at: int, lost: bool) -> Callable[[Asked], Response | None]:
+    def cut(wire: Wire, at: tuple[str, int], lost: bool) -> Callable[[Asked], Response | None]:
         def instead(request: Asked) -> Response | None:
-            if len(wire.log) == at:
+            if (wire.log[-1], wire.log.count(wire.log[-1])) == at:
                 if lost:
                     super(Wire, wire).send(request)
                 raise CutError
@@ -87,11 +87,12 @@ def test_wherever_a_run_ends_the_next_one_finishes_it(pebble: Pebble, tmp_path: 
     whole.ensure()
     first, second = whole.pair(), (whole.ensure(renew_all=True), whole.pair())[1]
     assert first != second
-    length = len(whole.wire.log)
+    # The number of polls depends on the CA's speed, so a request is known by its name and its turn among those of that name.
+    requests = [(name, whole.wire.log[: number + 1].count(name)) for number, name in enumerate(whole.wire.log)]
     cut_at = set()
-    for at in range(1, length + 1):
+    for number, at in enumerate(requests):
         for lost in (False, True):
-            scene = Scene(pebble, tmp_path / f"{at}-{lost}")
+            scene = Scene(pebble, tmp_path / f"{number}-{lost}")
             scene.ensure()
             before, wire = scene.pair(), Wire(pebble.ca_file)
             wire.instead = cut(wire, at, lost)
@@ -106,7 +107,7 @@ def test_wherever_a_run_ends_the_next_one_finishes_it(pebble: Pebble, tmp_path: 
             assert scene.pair() != before
             assert held.read(scene.folder, "web").fault == ""
             assert after.certificates[0].action == "renewed"
-            answered = "POST /order-plz" in wire.log[: at - 1]  # it said where the order is
+            answered = "POST /order-plz" in wire.log[:-1]  # it said where the order is
             looking = "POST /chalZ" in wire.log and "POST /finalize-order" not in wire.log  # the CA looks, and may find nobody there any more
             assert scene.wire.orders() in ((0, 1) if looking else (0,) if answered else (1,)), (at, lost, wire.log)
             assert scene.ensure().changed is False
