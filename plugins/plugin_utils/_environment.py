@@ -23,7 +23,7 @@ class EnvironmentLookup(LookupBase):
         """Return the value of a variable; None if it is undefined, or uses an undefined one."""
         if self._templar is None or name not in variables:
             return None
-        if _is_plain(variables[name]):  # Ansible would copy it, which for the results of all roles takes longer than most tasks
+        if _is_plain(variables[name]):  # Ansible would copy it, which is slow for the results of all roles
             return variables[name]
         try:
             return self._templar.template(variables[name])

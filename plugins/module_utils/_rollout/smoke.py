@@ -46,9 +46,7 @@ def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_f
             if isinstance(error, Unreachable) and cluster.clock() - started < smoke.timeout:
                 raise  # a lost connection says nothing about the version, so the next run repeats the test
             return Fault(f"its smoke test failed: {error.message}")
-    if not smoke.requests:
-        return None
-    return _fault_of_requests(cluster, smoke.requests, Site(url, ca_file), {HEADER: NEXT}, (_SWITCHED_SECONDS, max(_ROUTED_SECONDS, smoke.timeout)))
+    return _fault_of_requests(cluster, smoke.requests, url, ca_file, {HEADER: NEXT}, (_SWITCHED_SECONDS, max(_ROUTED_SECONDS, smoke.timeout)))
 
 
 def answered(smoke: Smoke, url: str, ca_file: Path | None) -> tuple[int, ...]:
@@ -59,14 +57,16 @@ def answered(smoke: Smoke, url: str, ca_file: Path | None) -> tuple[int, ...]:
 
 def lockout(cluster: Cluster, smoke: Smoke, before: Sequence[int], url: str, ca_file: Path | None) -> Fault | None:
     """Return the reason why the old version no longer works, although it answered the requests ``before``; None if it does."""
-    if not before:
-        return None
-    return _fault_of_requests(cluster, [smoke.requests[number] for number in before], Site(url, ca_file), {}, (_SWITCHED_SECONDS, _SWITCHED_SECONDS))
+    return _fault_of_requests(cluster, [smoke.requests[number] for number in before], url, ca_file, {}, (_SWITCHED_SECONDS, _SWITCHED_SECONDS))
 
 
-def _fault_of_requests(cluster: Cluster, requests: Sequence[Request], site: Site, headers: Mapping[str, str], patience: tuple[float, float]) -> Fault | None:
+def _fault_of_requests(
+    cluster: Cluster, requests: Sequence[Request], url: str, ca_file: Path | None, headers: Mapping[str, str], patience: tuple[float, float]
+) -> Fault | None:
     """Repeat the requests until all responses are right, or for this time: after wrong responses, and after none."""
-    started = cluster.clock()
+    if not requests:  # a Site takes long to load its certificates
+        return None
+    site, started = Site(url, ca_file), cluster.clock()
     while wrong := next(filter(None, (_wrong(site, request, headers) for request in requests)), None):
         if cluster.clock() - started >= patience[1 if wrong.late else 0]:
             return wrong

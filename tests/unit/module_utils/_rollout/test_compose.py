@@ -28,6 +28,17 @@ def selects(selector, labels):
     return selector.items() <= labels.items()
 
 
+def release(folder, digit, **texts):
+    services = [score.write(folder / digit / name, text) for name, text in texts.items()]
+    return score.render(services, images={name: f"localhost:5001/{name}@sha256:{digit * 64}" for name in texts}, bindings=[], secrets=[]).definitions
+
+
+def admitted(step, service, caller):
+    labels = named(step, "Deployment", caller)["spec"]["template"]["metadata"]["labels"]
+    peers = [peer for rule in named(step, "NetworkPolicy", service)["spec"].get("ingress", []) for peer in rule["from"]]
+    return any("namespaceSelector" not in peer and selects(peer["podSelector"]["matchLabels"], labels) for peer in peers)
+
+
 def test_only_changed_services_are_rolled_out(releases):
     old, new = releases
     assert changed_services(old, new, ["shop", "absent"]) == ["shop"]
@@ -74,25 +85,10 @@ def test_a_new_route_leads_to_the_new_version(tmp_path, releases):
 
 def test_new_pods_may_call_what_the_old_ones_may(tmp_path):
     """The service desk calls shop, and both are rolled out."""
-    services = [score.write(tmp_path / "shop", SCORE), score.write(tmp_path / "desk", CALLER)]
-    images = [{name: f"localhost:5001/{name}@sha256:{digit * 64}" for name in ("shop", "desk")} for digit in "12"]
-    old, new = (score.render(services, images=each, bindings=[], secrets=[]).definitions for each in images)
+    old, new = (release(tmp_path, digit, shop=SCORE, desk=CALLER) for digit in "12")
     step = compose(old, new, {"shop": Share(5, 1), "desk": Share(5, 1)})
-    caller = named(step, "Deployment", "desk-next")["spec"]["template"]["metadata"]["labels"]
     for name in ("shop", "shop-next"):
-        peers = [peer for rule in named(step, "NetworkPolicy", name)["spec"]["ingress"] for peer in rule["from"]]
-        assert any("namespaceSelector" not in peer and selects(peer["podSelector"]["matchLabels"], caller) for peer in peers)
-
-
-def release(folder, digit, **texts):
-    services = [score.write(folder / digit / name, text) for name, text in texts.items()]
-    return score.render(services, images={name: f"localhost:5001/{name}@sha256:{digit * 64}" for name in texts}, bindings=[], secrets=[]).definitions
-
-
-def admitted(step, service, caller):
-    labels = named(step, "Deployment", caller)["spec"]["template"]["metadata"]["labels"]
-    peers = [peer for rule in named(step, "NetworkPolicy", service)["spec"].get("ingress", []) for peer in rule["from"]]
-    return any("namespaceSelector" not in peer and selects(peer["podSelector"]["matchLabels"], labels) for peer in peers)
+        assert admitted(step, name, "desk-next")
 
 
 STOCK = CALLER.replace("name: desk", "name: stock").partition("resources:")[0]
@@ -112,8 +108,6 @@ def test_the_old_version_admits_a_new_caller(tmp_path):
 
 
 def test_the_name_of_the_new_version_must_be_free(tmp_path):
-    services = [score.write(tmp_path / name, SCORE.replace("name: shop", f"name: {name}")) for name in ("shop", "shop-next")]
-    images = [{name: f"localhost:5001/{name}@sha256:{digit * 64}" for name in ("shop", "shop-next")} for digit in "12"]
-    old, new = (score.render(services, images=each, bindings=[], secrets=[]).definitions for each in images)
+    old, new = (version(tmp_path, digit, more=["shop-next"]).definitions for digit in "12")
     with pytest.raises(InvalidInput, match="shop-next"):
         compose(old, new, {"shop": Share(5, 1)})
