@@ -1,0 +1,224 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variable ``slipway_backups``, and the option ``backups``, which all modules for backups take from ``slipway.backups``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+
+NAME = "slipway_backups"
+FOLDER = ".slipway-backups"
+"""Holds the default store of each environment, in the project."""
+
+OPTION: dict[str, Any] = {"backups": {"type": "dict", "required": True}}
+
+
+def _texts(*names: str) -> dict[str, Any]:
+    return {name: {"type": "str"} for name in names}
+
+
+VARIABLE: dict[str, Any] = {
+    "type": "dict",
+    "options": {
+        "store": {"type": "dict", "options": _texts("path", "bucket", "prefix", "region", "account", "profile", "lock", "endpoint", "ca_file", "credentials")},
+        "recipients": {"type": "list", "elements": "str"},
+        "keep": {"type": "str", "default": "35d"},
+        "objectives": {
+            "type": "dict",
+            "options": {name: {"type": "str", "default": text} for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"))},
+        },
+        "standby": {"type": "dict", "options": _texts("region")},
+    },
+}
+"""The keys of ``slipway_backups``."""
+
+_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
+_REGION = (r"[a-z]{2,4}(-[a-z]+)+-[0-9]+", "a region of AWS, such as eu-west-1")
+_FORMS = {
+    "bucket": (r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]", "a name of 3 to 63 small letters, digits, dots and hyphens, without s3://"),
+    "prefix": (r"\w[\w.-]*(/\w[\w.-]*)*", "folders of letters, digits, dots and hyphens, such as shop/prod"),
+    "account": (r"[0-9]{12}", "the 12 digits of an account, in quotes"),
+    "credentials": (r"[a-z0-9]([a-z0-9-]{0,51}[a-z0-9])?", "the name of a secret, such as backup-store, and never its value"),
+}
+
+
+@dataclass(frozen=True)
+class Folder:
+    """A store on this machine. ``path`` is absolute."""
+
+    path: Path
+
+    @property
+    def location(self) -> str:
+        return str(self.path)
+
+    @property
+    def key_file(self) -> Path:
+        """The generated key, which exists if the inventory names no recipients."""
+        return self.path.with_name(f"{self.path.name}.key")
+
+
+@dataclass(frozen=True)
+class Bucket:
+    """A store in AWS, or with ``endpoint`` on another server. ``credentials``: the name of a secret; without it, the caller's identity in AWS applies."""
+
+    name: str
+    region: str
+    prefix: str = ""
+    account: str = ""
+    profile: str = ""
+    lock: timedelta | None = None
+    endpoint: str = ""
+    ca_file: Path | None = None
+    credentials: str = ""
+
+    @property
+    def location(self) -> str:
+        return "/".join(filter(None, (self.endpoint or "s3:/", self.name, self.prefix)))
+
+
+@dataclass(frozen=True)
+class Objectives:
+    """The most data to lose of PostgreSQL (``rpo``) and of all else (``files_rpo``), and the longest time for a restore."""
+
+    rpo: timedelta
+    files_rpo: timedelta
+    rto: timedelta
+
+
+@dataclass(frozen=True)
+class Settings:
+    """``recipients``: files with public keys, each named after its person."""
+
+    store: Folder | Bucket
+    recipients: tuple[Path, ...]
+    keep: timedelta
+    objectives: Objectives
+    standby_region: str = ""
+
+
+@dataclass(frozen=True)
+class Given:
+    """The option ``backups``: the settings, and the facts about their environment.
+
+    ``kubeconfig``: empty until there is a cluster. ``embedded``: the name of the embedded cluster, or empty. ``eks``: the same for EKS.
+    ``secrets``: the option ``store`` of own secrets. ``key``: the file with a person's private key, or empty. ``image``: empty until it is built.
+    """
+
+    settings: Settings
+    environment: str
+    project_dir: Path
+    state_dir: str = ""
+    state_namespace: str = "kube-system"
+    kubeconfig: str = ""
+    embedded: str = ""
+    eks: str = ""
+    aws: Mapping[str, str] = field(default_factory=dict)
+    secrets: Mapping[str, Any] = field(default_factory=dict)
+    key: str = ""
+    image: str = ""
+
+    @classmethod
+    def of(cls, option: Mapping[str, Any]) -> Given:
+        """Raise ``InvalidInput`` if backups are off, or their settings are wrong."""
+        if not option:
+            raise InvalidInput(f"this environment has no backups: set {NAME} in its inventory (docs/backups.md), and run site.yml")
+        project_dir = Path(option["project_dir"])
+        facts = {name: value for name, value in option.items() if name in cls.__dataclass_fields__}
+        return cls(**facts | {"project_dir": project_dir, "settings": read(option["settings"], option["environment"], project_dir)})
+
+
+def read(value: Any, environment: str, project_dir: Path) -> Settings:
+    """Convert ``slipway_backups``. Raise ``InvalidInput`` with the place of the first mistake, and its correction."""
+    given = _known(value, VARIABLE, NAME)
+    store = _store(given["store"], environment, project_dir)
+    objectives = Objectives(**{name: period(text, f"{NAME}.objectives.{name}") for name, text in given["objectives"].items()})
+    keep = _days(given["keep"], f"{NAME}.keep")
+    recipients = tuple(project_dir / Path(each).expanduser() for each in given["recipients"])
+    if isinstance(store, Bucket) and not recipients:
+        raise InvalidInput(f"{NAME}.recipients is empty, so nobody could open the backups: list files with public keys, such as [keys/ada.pub]")
+    standby = given["standby"]["region"]
+    return Settings(store, recipients, keep, objectives, standby and _formed(standby, _REGION, f"{NAME}.standby.region"))
+
+
+def period(text: str, where: str) -> timedelta:
+    """Convert a text such as 15s, 1m, 1h, 35d or 2w."""
+    found = re.fullmatch(r"([1-9][0-9]{0,5})([smhdw])", text)
+    if not found:
+        raise InvalidInput(f"{where} is {text!r}: write a whole number above 0 with s, m, h, d or w, such as 90s or 14d")
+    return timedelta(seconds=int(found[1]) * _SECONDS[found[2]])
+
+
+def _days(text: str, where: str) -> timedelta:
+    span = period(text, where)
+    if span.seconds or span.days > 36500:
+        raise InvalidInput(f"{where} is {text!r}: write whole days or weeks, at most 100 years, such as 14d")
+    return span
+
+
+def _known(value: Any, option: Mapping[str, Any], where: str) -> Any:
+    """Return a value with all keys of its option. Refuse other keys: a misspelt one would leave data less protected than its owner believes."""
+    if option["type"] == "dict" and isinstance(value, Mapping | None):
+        options = option["options"]
+        for name in value or ():
+            if name not in options:
+                raise InvalidInput(f"{where} has no key {name!r}; {did_you_mean(str(name), options)}")
+        return {name: _known((value or {}).get(name), each, f"{where}.{name}") for name, each in options.items()}
+    if option["type"] == "list" and isinstance(value, list | tuple | None):
+        return [_known(each, {"type": option["elements"]}, where) for each in value or ()]
+    if option["type"] == "str" and isinstance(value, str | int | None) and not isinstance(value, bool):
+        return option.get("default", "") if value is None else str(value)
+    form = {"dict": "a mapping of names to values", "list": "a list", "str": "a text"}[option["type"]]
+    raise InvalidInput(f"{where} has the wrong type: write {form}")
+
+
+def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Folder | Bucket:
+    where, named = f"{NAME}.store", [name for name, value in given.items() if value]
+    if not given["bucket"]:
+        if other := [name for name in named if name != "path"]:
+            raise InvalidInput(f"{where}.{other[0]} belongs to a bucket: add bucket, or remove {other[0]}")
+        if "://" in given["path"]:
+            raise InvalidInput(f"{where}.path is an address: write a folder of this machine, or use bucket and endpoint")
+        return Folder((project_dir / Path(given["path"] or f"{FOLDER}/{environment}").expanduser()).resolve())
+    if given["path"]:
+        raise InvalidInput(f"{where} has both path and bucket: remove one. For a folder in the bucket, write prefix")
+    texts = {name: given[name] and _formed(given[name], form, f"{where}.{name}") for name, form in _FORMS.items()}
+    endpoint = given["endpoint"] and _endpoint(given, where)
+    return Bucket(
+        name=texts.pop("bucket"),
+        region=(given["region"] or "us-east-1") if endpoint else _formed(given["region"], _REGION, f"{where}.region"),
+        profile=given["profile"],
+        lock=_days(given["lock"], f"{where}.lock") if given["lock"] else None,
+        endpoint=endpoint,
+        ca_file=project_dir / Path(given["ca_file"]).expanduser() if given["ca_file"] else None,
+        **texts,
+    )
+
+
+def _endpoint(given: Mapping[str, str], where: str) -> str:
+    text = given["endpoint"].removesuffix("/")
+    found = re.fullmatch(r"https://[A-Za-z0-9][A-Za-z0-9.-]*(?::([1-9][0-9]{0,4}))?", text)
+    if not found or int(found[1] or 443) > 65535:  # the text is not quoted, because it may contain a login
+        reason = ", because pgBackRest speaks no plain HTTP" if urlsplit(text[:8]).scheme == "http" else ""
+        raise InvalidInput(f"{where}.endpoint: write https://HOST or https://HOST:PORT, without login and path{reason}")
+    if not given["credentials"]:
+        raise InvalidInput(f"{where}.endpoint needs credentials: write the name of a secret, such as backup-store")
+    if of_aws := [name for name in ("account", "profile", "lock") if given[name]]:
+        raise InvalidInput(f"{where}.{of_aws[0]} applies only to AWS: remove it or endpoint. Slipway changes no settings of a bucket on another server")
+    return text
+
+
+def _formed(text: str, form: tuple[str, str], where: str) -> str:
+    if not re.fullmatch(form[0], text, re.ASCII):
+        shown = "no name" if where.endswith("credentials") else repr(text)
+        raise InvalidInput(f"{where} is {shown}: write {form[1]}")
+    return text
