@@ -1,11 +1,13 @@
 ---
 # Import this after the checks and before the first change of data. The caller sets __consent_action, a phrase such as "load a dump into hello.db".
+# With __consent_always, an environment without a policy asks too.
 - name: Ask first, if the environment has a policy
   module_defaults:
     slipway.platform.consent:
       home: "{{ slipway.home }}"
       policy: "{{ __slipway_policy }}"
       change: "{{ __consent_action }}"
+      always: "{{ __consent_always | default(false) }}"
       by: "{{ requester | default('') }}"
   when: not ansible_check_mode
   block:

@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - If the policy exists, the task fails unless O(answer) is the environment's name. It then records in the cluster who began the change, and when.
     It also fails if that record can't be written.
-  - Without a policy, it does nothing.
+  - Without a policy, it does nothing, unless O(always) is set.
 author: Slipway maintainers (@slipway)
 extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
 options:
@@ -27,6 +27,11 @@ options:
     description: The name that the person typed.
     type: str
     default: ""
+  always:
+    description: Ask for the name also without a policy. Nothing is recorded then.
+    type: bool
+    default: false
+    version_added: 0.1.0
   by:
     description: The person who asked for the change. Empty means this user. The machine or the pipeline's job is added, and the user that the cluster sees.
     type: str
@@ -51,7 +56,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 question:
-  description: The question for the person; empty without a policy.
+  description: The question for the person; empty if none is needed.
   returned: success
   type: str
 record:

@@ -12,11 +12,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import De
 
 @dataclass(frozen=True)
 class Change:
-    """``action`` is a phrase such as "load a dump into hello.db", and never has a secret. ``policy`` need not exist."""
+    """``action`` is a phrase such as "load a dump into hello.db", and never has a secret. ``policy`` need not exist. ``always``: ask also without it."""
 
     environment: str
     policy: Path
     action: str
+    always: bool = False
 
     @property
     def guarded(self) -> bool:
@@ -25,13 +26,14 @@ class Change:
 
     @property
     def question(self) -> str:
-        return f"{self.environment} has a policy. Type its name to {self.action}; any other answer changes nothing"
+        why = "has a policy" if self.guarded else "is about to change"
+        return f"{self.environment} {why}. Type its name to {self.action}; any other answer changes nothing"
 
     def check(self, typed: str, option: str = "-e confirm={}") -> None:
         """Raise ``Denied`` unless the answer is the environment's name. ``option`` gives the answer without a terminal."""
         if typed.strip() != self.environment:
             said = "that is not the name of this environment" if typed.strip() else "nothing was typed"
             raise Denied(
-                f"{said}, so nothing was changed: {self.environment} has a policy. "
+                f"{said}, so nothing was changed{f': {self.environment} has a policy' if self.guarded else ''}. "
                 f"Type {self.environment} when asked, or, where nobody can be asked, add {option.format(self.environment)}"
             )

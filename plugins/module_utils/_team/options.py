@@ -39,5 +39,6 @@ CONSENT: dict[str, Any] = {
     "policy": {"type": "path", "required": True},
     "change": {"type": "str", "required": True},
     "answer": {"type": "str", "default": ""},
+    "always": {"type": "bool", "default": False},
     "by": {"type": "str", "default": ""},
 }

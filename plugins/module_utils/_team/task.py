@@ -73,12 +73,14 @@ def kubeconfig(params: dict[str, Any], check_mode: bool, progress: Progress) -> 
 
 def consent(params: dict[str, Any], check_mode: bool, progress: Progress) -> Consented:
     home = _home(params)
-    change = Change(home.environment, Path(params["policy"]), printable(params["change"]))
-    if not change.guarded:
+    change = Change(home.environment, Path(params["policy"]), printable(params["change"]), bool(params.get("always")))
+    if not (change.guarded or change.always):
         return Consented()
     if check_mode:
         return Consented(change.question)
     change.check(params["answer"])
+    if not change.guarded:
+        return Consented(change.question)
     return Consented(change.question, consents.record(home.store(), home.environment, change.action, caller(params["by"]), Clock().now()))
 
 
