@@ -21,6 +21,7 @@ build_ignore:
   - .ci
   - .config
   - .slipway
+  - .slipway-backups
   - .venv
   - .yamllint
   - "*.*_cache"

@@ -9,7 +9,7 @@
     group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
   vars:
     slipway_stage: deploy
-    slipway_results: [release_result, observability_result]
+    slipway_results: [release_result, observability_result, backup_result]
   pre_tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml
@@ -39,6 +39,9 @@
 
     - name: Remove what no revision needs any more
       ansible.builtin.import_tasks: tasks/unused.yml
+
+    - name: Ensure the backups
+      ansible.builtin.import_tasks: tasks/backup.yml
 
     - name: Name the data that no service uses
       ansible.builtin.import_tasks: tasks/unused_data.yml

@@ -9,7 +9,7 @@
     group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
   vars:
     slipway_stage: provision
-    slipway_results: [kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result]
+    slipway_results: [kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result, backup_result]
   pre_tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml

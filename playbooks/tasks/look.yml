@@ -45,6 +45,16 @@
     msg: "{{ __slipway_values.report }}"
   when: __slipway_values.report | default('') | length > 0
 
+# Other runs open the store only when they need it: a store that is away must not stop a rollback.
+- name: Check the backup store and its key
+  slipway.platform.backup_store:
+    backups: "{{ slipway.backups }}"
+    state: checked
+    new_store: "{{ new_store | default(false) }}"
+  when:
+    - slipway_stage in ['provision', 'deploy'] or __slipway_deploys | default(false)
+    - slipway_backups is defined and slipway.backups | length > 0 and 'backup' in slipway.run.selected
+
 # Only for runs that build the environment: the others create nothing that costs money.
 - name: Estimate the monthly cost on AWS
   ansible.builtin.include_tasks:

@@ -22,6 +22,9 @@
   when: __slipway_lease.held | default(none) is false
   tags: always
 
+- name: Ensure the backup store
+  ansible.builtin.import_tasks: backup_store.yml
+
 - name: Ensure the permissions on OpenShift
   ansible.builtin.import_tasks: openshift.yml
 

@@ -61,7 +61,8 @@ class LookupModule(EnvironmentLookup):
                 raise AnsibleError(f"-e {name} contains a template, which is not evaluated because it may come from git: write the value itself")
         versions = {name: found for name in (*VERSIONS, *promoted) if (found := self.value(variables, name))}
         tags, skipped, needs = (self.value(variables, name) for name in ("ansible_run_tags", "ansible_skip_tags", "slipway_needs"))
-        run = Run(tags or ("all",), skipped or (), needs, versions, stage, bool(self.value(variables, "__slipway_first")))
+        key = "" if "signer" in variables or stage == "promote" else str(self.value(variables, "key") or "")  # with a signer, it is the key that signs
+        run = Run(tags or ("all",), skipped or (), needs, versions, stage, bool(self.value(variables, "__slipway_first")), key)
         return view(self.environment(variables), run, os.environ, started().command, started().door())
 
 

@@ -14,7 +14,7 @@ from .suites import CHECKOUT
 
 # Counted back from the last commit, not from now, so that a commit always selects the same suites.
 RECENT_HOURS = 6
-_GENERATED = {".git", ".slipway", ".ansible", ".mypy_cache", ".ruff_cache", ".pytest_cache", "__pycache__"}
+_GENERATED = {".git", ".slipway", ".slipway-backups", ".ansible", ".mypy_cache", ".ruff_cache", ".pytest_cache", "__pycache__"}
 
 
 @dataclass(frozen=True)

@@ -20,6 +20,10 @@ slipway_services:
 # Names of secrets, never values: a value is generated once and stays in the environment.
 slipway_secrets: []
 
+# Saves to .slipway-backups/local, with a generated key beside it. `make local-down` leaves both.
+slipway_backups:
+  keep: 7d
+
 cluster_provider: kind
 kind_node_image: quickest # build compiles the newest Kubernetes, and only its clusters can be upgraded
 registry_provider: local

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._servers.types im
 _REPOSITORIES = (
     "slipway/acme-responder",
     "slipway/alertmanager",
+    "slipway/backup",
     "slipway/base-python",
     "slipway/base-python-build",
     "slipway/gateway",
@@ -30,6 +31,7 @@ OWN_REPOSITORIES = tuple(sorted([*_REPOSITORIES, *(f"slipway/{container}" for co
 """Images of the roles, in addition to those of the services."""
 
 _NAMESPACES = {
+    "backup": "backup",
     "charts": "charts",
     "observability": "observability",
     "ingress": "ingress",

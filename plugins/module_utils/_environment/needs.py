@@ -25,13 +25,14 @@ TAKES: Mapping[str, tuple[str, ...]] = {
     "observability": ("cluster", "registry", "ingress"),
     "charts": ("cluster",),
     "release": ("cluster", "registry", "image", "postgres", "secrets", "ingress"),
+    "backup": ("cluster", "registry"),
 }
 """The roles of site.yml, with the roles whose results each needs. ``cluster`` stands for the role of the cluster's provider.
 
 Nothing needs the roles of ``SERVERS``, because each runs only if a service asks for its type.
 """
 
-_OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "release"}, "deploy": set(TAKES) - {"release"}}
+_OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "release"}, "deploy": set(TAKES) - {"release", "backup"}}
 """The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
 
 _ON_NODES = ("certificates", "authority")
@@ -44,7 +45,7 @@ class Run:
     """A run of ansible-playbook. ``needs``: results that a playbook other than site.yml needs; None for site.yml, where the needs of its roles apply.
 
     ``versions``: versions and tags from the inventory and the command line. ``stage``: the first one of the run. ``first``: it is a run of site.yml
-    that found no embedded cluster, so no release can be running.
+    that found no embedded cluster, so no release can be running. ``key``: the file with a person's key for the backups.
     """
 
     tags: Sequence[str] = ("all",)
@@ -53,6 +54,7 @@ class Run:
     versions: Mapping[str, Any] = field(default_factory=dict)
     stage: str = "build"
     first: bool = False
+    key: str = ""
 
     @property
     def roles(self) -> list[str]:

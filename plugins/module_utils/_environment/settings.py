@@ -42,6 +42,7 @@ class Settings:
     slipway_charts: Sequence[Mapping[str, Any]] = ()
     slipway_tree: Mapping[str, Any] = field(default_factory=dict)
     slipway_login: Mapping[str, Any] = field(default_factory=dict)
+    slipway_backups: Mapping[str, Any] = field(default_factory=dict)
     slipway_project_dir: str = ""
     slipway_images_lock: str = ""
     slipway_state_dir: str = ""

@@ -39,6 +39,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_services(environment),
         **_charts(environment),
         **_observability(environment),
+        "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -137,6 +138,27 @@ def _secret_store(environment: Environment) -> dict[str, Any]:
         "region": settings.aws_region,
         "profile": settings.aws_profile,
         "tags": environment.tags,
+    }
+
+
+def _backups(environment: Environment, key: str) -> dict[str, Any]:
+    """Return the option ``backups`` of modules; empty if backups are off."""
+    settings = environment.settings
+    if not settings.slipway_backups:
+        return {}
+    return {
+        "settings": settings.slipway_backups,
+        "environment": environment.name,
+        "project_dir": settings.slipway_project_dir,
+        "state_dir": settings.slipway_state_dir,
+        "state_namespace": settings.slipway_state_namespace,
+        "kubeconfig": environment.kubeconfig,
+        "embedded": f"slipway-{settings.local_name}" if settings.cluster_provider == "kind" else "",
+        "eks": settings.eks_name if settings.cluster_provider == "eks" else "",
+        "aws": {"region": settings.aws_region, "profile": settings.aws_profile, "account": settings.aws_account_id},
+        "secrets": _secret_store(environment),
+        "key": key,
+        "image": environment.results.of("backup").get("image", ""),
     }
 
 

@@ -51,6 +51,7 @@ _OF_PLAYBOOKS: Mapping[str, tuple[str, Option]] = {
             "more": {"access": {"like": "_login.options.OPTIONS.access"}, "services_client_id": _TEXT, "services_secret": _TEXT},
         },
     ),
+    "slipway_backups": ("Store, recipients, retention and objectives of the backups. Without it, nothing is saved.", {"like": "_backup.settings.VARIABLE"}),
     "slipway_project_dir": ("Base folder for the relative paths of services and charts.", {}),
     "slipway_images_lock": ("File with the digests of images that services name by tag. Defaults to C(images.lock.yml) in the project.", {}),
     "slipway_state_dir": ("Folder for the environment's files on this machine.", {}),

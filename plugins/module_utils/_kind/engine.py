@@ -64,6 +64,14 @@ class Engine:
         listed = read_json(self._run("ps", "--all", "--filter", f"label={_CLUSTER_LABEL}={cluster}", "--format", "json") or "[]", "the output of podman ps")
         return {container["Names"][0]: container["State"] for container in listed}
 
+    def processes(self, cluster: str) -> dict[str, int]:
+        """Return the first process of each running node."""
+        found: dict[str, int] = {}
+        for _ in range(2):  # twice: see nodes_for_sure
+            listed = read_json(self._run("ps", "--filter", f"label={_CLUSTER_LABEL}={cluster}", "--format", "json") or "[]", "the output of podman ps")
+            found |= {container["Names"][0]: container["Pid"] for container in listed}
+        return found
+
     def members(self, cluster: str) -> dict[str, Member]:
         """Return the containers of the cluster with role, state and address."""
         found = {}

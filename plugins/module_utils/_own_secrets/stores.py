@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.connection i
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets import ensure, options, read
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._limits import CREDENTIALS, read_json, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import store
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import Wanted
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
@@ -25,6 +26,9 @@ class Store(Protocol):
     def having(self, names: Collection[str]) -> set[str]:
         """Return those of the secrets that have a value."""
 
+    def get(self, name: str) -> str | None:
+        """Return a value, or None if the secret has none."""
+
     def put(self, name: str, value: str, check_mode: bool) -> bool:
         """Set a value. Return whether it differs from the one before."""
 
@@ -32,8 +36,13 @@ class Store(Protocol):
 def of(given: Mapping[str, Any], progress: Progress) -> Store:
     """Return the place that the option ``store`` describes."""
     if given["provider"] == "aws":
-        return InAws(Aws(Access(given["region"], given["profile"]), progress), given["prefix"], given["kms_key"], given["tags"])
+        return InAws(Aws(Access(given["region"], given["profile"]), progress), given["prefix"], given.get("kms_key", ""), given["tags"])
     return InCluster(Client(connect(Path(given["kubeconfig"]))), given["namespace"]) if given["kubeconfig"] else Waiting(Path(given["waiting_dir"]))
+
+
+def value(given: Mapping[str, Any], name: str, progress: Progress) -> str | None:
+    """Return a secret's value, or None. One that still waits in its file is the newer."""
+    return Waiting(Path(given["waiting_dir"])).get(name) or of(given, progress).get(name) if given else None
 
 
 @dataclass(frozen=True)
@@ -43,6 +52,10 @@ class InCluster:
 
     def having(self, names: Collection[str]) -> set[str]:
         return {name for name, each in store.read(self.client, namespace=self.namespace).store.items() if name in names and ENTRY in each.data}
+
+    def get(self, name: str) -> str | None:
+        found = store.read(self.client, namespace=self.namespace).store.get(name)
+        return found.data.get(ENTRY) if found else None
 
     def put(self, name: str, value: str, check_mode: bool) -> bool:
         changes = store.plan([Wanted(name, {ENTRY: value})], (), "", store.read(self.client, namespace=self.namespace)).changes
@@ -62,6 +75,11 @@ class InAws:
         found = read.read(self.aws, options.Request(tuple(options.Secret(f"{self.prefix}/{name}") for name in names)))
         return {name.removeprefix(f"{self.prefix}/") for name, each in found.items() if each.version}
 
+    def get(self, name: str) -> str | None:
+        found = read.read(self.aws, options.Request((options.Secret(f"{self.prefix}/{name}", {ENTRY: ""}),))).get(f"{self.prefix}/{name}")
+        entries = read_json(found.text, f"the secret {name}") if found and found.text else None
+        return entries.get(ENTRY) if isinstance(entries, dict) else None
+
     def put(self, name: str, value: str, check_mode: bool) -> bool:
         secret = options.Secret(f"{self.prefix}/{name}", {ENTRY: value}, kms_key=self.kms_key, tags=self.tags)
         return ensure.ensure(self.aws, options.Request((secret,)), check_mode).changed
@@ -75,6 +93,9 @@ class Waiting:
 
     def having(self, names: Collection[str]) -> set[str]:
         return {name for name in names if (self.folder / name).is_file()}
+
+    def get(self, name: str) -> str | None:
+        return read_text(self.folder / name, CREDENTIALS).removesuffix("\n") if self.having([name]) else None
 
     def put(self, name: str, value: str, check_mode: bool) -> bool:
         content = f"{value}\n".encode()

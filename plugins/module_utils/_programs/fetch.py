@@ -86,6 +86,11 @@ def program(name: str, cache: Path, ticker: Ticker) -> Path:
     return from_wheel(name) or ensure(name, cache, ticker).path / name
 
 
+def pinned_or_installed(name: str, cache: Path, ticker: Ticker) -> Path:
+    """Return ``program``, or the machine's own where no package is pinned: a recovery may start from any laptop."""
+    return program(name, cache, ticker) if available(name) and sys.platform == "linux" else Path(_command.find(name, name))
+
+
 def _wheel(name: str) -> str:
     pin = _pin(name)
     return pin.wheel if isinstance(pin, pins.Conda) else ""

@@ -1,0 +1,158 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create a store, keep its password wrapped for the people of the inventory, and give the cluster a history. Each step can be repeated after a kill."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils import _files
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Bucket, Folder, Given
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, folder, keys, places, store
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Label, Memory, Store
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+
+_GENERATED = "generated"
+
+
+@dataclass(frozen=True)
+class Plan:
+    """``label``: None for a new store. ``password``: empty if it is unknown. ``people``: empty if a key must be generated first."""
+
+    place: places.Place
+    memory: Memory
+    label: Label | None
+    password: str = field(repr=False)
+    people: dict[str, list[str]]
+
+
+@dataclass(frozen=True)
+class Result:
+    location: str
+    history: str
+    recipients: list[str]
+    keep_seconds: int
+    objectives: dict[str, int]
+    changes: list[str]
+    warnings: list[str]
+
+    @property
+    def changed(self) -> bool:
+        return bool(self.changes)
+
+    @property
+    def diff(self) -> dict[str, Any]:
+        return {"before": "", "after": "".join(f"{each}\n" for each in self.changes)}
+
+
+def check(given: Given, new_store: bool, progress: Progress) -> None:
+    """Raise the errors of ``ensure`` before a run has touched anything. A cluster that does not answer may be one that the run starts."""
+    try:
+        store.remembered(given)
+    except Unreachable:
+        people = _people(given, progress)
+        if people:
+            keys.wrap("trial", people, progress)
+        if isinstance(given.settings.store, Folder):
+            store.label_of(given, place := places.of(given, progress), Memory())
+            place.check_room(0)
+        return
+    planned = plan(given, new_store, progress)
+    if planned.people and (planned.label is None or planned.people != planned.label.recipients):
+        keys.wrap("trial", planned.people, progress)
+
+
+def plan(given: Given, new_store: bool, progress: Progress) -> Plan:
+    """Read all, and write nothing. ``new_store``: go on although the store is not the one that the cluster remembers."""
+    people = _people(given, progress)
+    place, memory = places.of(given, progress), store.remembered(given)
+    label = store.label_of(given, place, replace(memory, location="") if new_store else memory)
+    present = place.names("") if label is None and isinstance(place, places.InFolder) else []
+    if others := [name for name in present if not name.startswith(".") and name not in ("lost+found", store.WRAPPED)]:
+        raise Conflict(f"{given.settings.store.location} is no backup store, and has files such as {others[0]!r}: name a new folder in {NAME}.store.path")
+    place.check_room(0)
+    return Plan(place, memory, label, store.password(given, place, label, progress) if label else "", people)
+
+
+def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progress: Progress) -> Result:
+    """``history``: the name of one to adopt, "new", or empty for the cluster's own."""
+    planned = plan(given, new_store, progress)
+    place, settings = planned.place, given.settings
+    if not check_mode:
+        _make_folder(settings.store)
+        store.check_room(place)
+    made = Store(given, place, planned.password or keys.new_password(), "", progress)
+    changes = [] if planned.label else [f"create the store {made.location}"]
+    # The password is kept first: a store that nobody but its recipients can open would stop a pipeline.
+    if stores.of(given.secrets, progress).put(store.secret_name(made.id), made.password, check_mode):
+        changes.append("keep its password in the secret store")
+    people, wrapped = _wrap(made, planned, check_mode)
+    made, began = _history(made, planned.memory, history, check_mode)
+    changes += [*wrapped, *began]
+    if isinstance(settings.store, Folder) and store.cluster(given):
+        changes += [f"mount it in {node}" for node in folder.mount(given.embedded, settings.store.path, made.id, check_mode)]
+    gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, _GENERATED})
+    warnings = [f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"] if gone else []
+    objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
+    return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, warnings)
+
+
+def _people(given: Given, progress: Progress) -> dict[str, list[str]]:
+    """Check the settings against their environment, and return the public keys of each recipient."""
+    where = given.settings.store
+    if isinstance(where, Bucket):
+        if not where.credentials and not given.eks:
+            raise InvalidInput(f"{NAME}.store needs credentials, because only pods on EKS have an identity in AWS: write the name of a secret")
+        if where.ca_file:
+            access.authority(where)
+    elif not given.embedded:
+        raise InvalidInput(f"{NAME}.store is a folder of this machine, which only the embedded cluster can reach: write bucket, and region or endpoint")
+    elif given.state_dir and any(where.path.is_relative_to(each.resolve()) for each in (Path(given.state_dir), given.project_dir / ".slipway")):
+        raise InvalidInput(f"{NAME}.store.path is among the files of an environment, which are deleted with it: name a folder outside, or leave path out")
+    elif not given.settings.recipients:
+        return {_GENERATED: [keys.public(where.key_file, progress)]} if where.key_file.exists() else {}
+    return keys.recipients(given.settings.recipients)
+
+
+def _make_folder(where: Folder | Bucket) -> None:
+    if isinstance(where, Folder):
+        with places.InFolder(where).told("written"):
+            for each in (where.path.parent, where.path) if where.path.parent.name == FOLDER else (where.path,):
+                _files.make_state_folder(each)
+
+
+def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
+    """Wrap the password again if the people have changed, or a file is lost. Return the people and the changes."""
+    people, where = planned.people, made.given.settings.store
+    if not people and isinstance(where, Folder):
+        if check_mode:
+            return {_GENERATED: []}, [f"generate the key {where.key_file}"]
+        with places.InFolder(where).told("written"):
+            keys.generate(where.key_file, made.progress)
+        people = {_GENERATED: [keys.public(where.key_file, made.progress)]}
+
+    def label(wrapped: bytes) -> Label:
+        return Label(made.given.environment, made.id, people, hashlib.sha256(wrapped).hexdigest())
+
+    if planned.label == label(made.place.read(store.WRAPPED) or b""):
+        return people, []
+    if not check_mode:
+        wrapped = keys.wrap(made.password, people, made.progress)
+        made.place.write(store.WRAPPED, wrapped)
+        made.place.write(store.LABEL, label(wrapped).to_json())
+    return people, [f"wrap its password for {', '.join(sorted(people))}"]
+
+
+def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
+    own = memory.history if memory.id == made.id and memory.history in made.place.names(store.HISTORIES) else ""
+    name = "" if wanted == "new" else wanted or own
+    if not name:
+        return replace(made, history="new") if check_mode else made.begin_history(), ["begin a history"]
+    if memory == Memory(made.location, made.id, name):
+        return replace(made, history=name), []
+    return made.at(name) if check_mode else made.adopt(name), [f"go on with the history {name}"]

@@ -1,0 +1,4 @@
+---
+backup_history: ""
+backup_new_store: false
+backup_image_generation: "1"

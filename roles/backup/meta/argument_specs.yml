@@ -1,0 +1,60 @@
+---
+argument_specs:
+  main:
+    short_description: Save the data of an environment on a schedule
+    description:
+      - Runs after the release, and after the entry C(store).
+      - Returns C(backup_result).
+    options:
+      backup_settings: &settings
+        description: The option C(backups) of the modules; playbooks pass C(slipway.backups).
+        type: dict
+        required: true
+      backup_registry: &registry
+        description: Registry to push the images to and pull them from.
+        type: dict
+        required: true
+        options:
+          host:
+            description: Registry host as in image references.
+            type: str
+            required: true
+          ca_file:
+            description: Certificate authority that signed the registry's certificate.
+            type: path
+          auth_file:
+            description: Docker C(config.json) with the credentials for pushing. If empty, they are determined by the type of registry.
+            type: path
+          aws_profile:
+            description: AWS profile for getting push credentials from Amazon ECR. If empty, boto3 finds the credentials as usual.
+            type: str
+          pull_secret_file:
+            description: Docker C(config.json) with the credentials that the cluster uses for pulling. Empty if the nodes need none.
+            type: path
+      backup_history: &history
+        description: History that the cluster writes to from now on, or V(new). If empty, the cluster keeps its own.
+        type: str
+        default: ""
+      backup_new_store: &new_store
+        description: Go on although the store to which the cluster has saved is gone from its place.
+        type: bool
+        default: false
+      backup_image_generation: &image_generation
+        description: Change this value to rebuild the image from the latest Debian packages.
+        type: str
+        default: "1"
+  store:
+    short_description: Create the store, and wrap its password for the recipients
+    description:
+      - Runs before the roles that have data.
+    options:
+      backup_settings: *settings
+      backup_history: *history
+      backup_new_store: *new_store
+  image:
+    short_description: Build the image with restic
+    description:
+      - Adds C(image) to C(backup_result).
+    options:
+      backup_registry: *registry
+      backup_image_generation: *image_generation

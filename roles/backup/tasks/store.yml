@@ -1,0 +1,11 @@
+---
+- name: Ensure the store, its wrapped password and the cluster's history
+  slipway.platform.backup_store:
+    backups: "{{ backup_settings }}"
+    history: "{{ backup_history }}"
+    new_store: "{{ backup_new_store }}"
+  register: __backup_store
+
+- name: Return the role's result
+  ansible.builtin.set_fact:
+    backup_result: "{{ backup_result | default({}) | combine(__backup_of_store) }}"

@@ -1,0 +1,20 @@
+---
+__backup_uid: 7362
+
+__backup_images:
+  - name: backup
+    repository: slipway/backup
+    suite: trixie # restic knows EKS Pod Identity since 0.17
+    packages: [restic, ca-certificates, dash, coreutils, findutils]
+    users:
+      - {name: backup-job, uid: "{{ __backup_uid }}"}
+    config:
+      user: "{{ __backup_uid }}:{{ __backup_uid }}"
+      entrypoint: [/usr/bin/restic]
+      labels: {org.opencontainers.image.title: backup, org.opencontainers.image.licenses: BSD-2-Clause}
+
+__backup_of_store:
+  location: "{{ __backup_store.location }}"
+  history: "{{ __backup_store.history }}"
+  keep_seconds: "{{ __backup_store.keep_seconds }}"
+  objectives: "{{ __backup_store.objectives }}"
