@@ -166,3 +166,21 @@ def _failed(argv: Sequence[str], how: str, status: int, last: list[str], log: Pa
     program = Path(argv[0]).name
     message = "\n".join([f"{program} {how}: {shlex.join(argv)}", *last])
     return CommandFailed(message, program=program, status=status, last_lines=last, log=str(log) if log else None)
+
+
+@contextmanager
+def afterwards(command: str, failed: Callable[[], None], first: str = ":") -> Iterator[int]:
+    """Run a command of the shell when the yielded descriptor is closed. A process in a session of its own does that, so it also works after SIGKILL.
+
+    The end of the block waits for the command, and calls ``failed`` if it fails. ``first``: a command that the process runs at once.
+    """
+    reading, alive = os.pipe()
+    quiet = subprocess.DEVNULL
+    waiting = subprocess.Popen(["sh", "-c", f"{first}; read -r _; exec {command}"], stdin=reading, stdout=quiet, stderr=quiet, start_new_session=True)
+    os.close(reading)
+    try:
+        yield alive
+    finally:
+        os.close(alive)
+        if waiting.wait():
+            failed()

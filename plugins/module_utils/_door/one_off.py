@@ -4,14 +4,13 @@
 
 from __future__ import annotations
 
-import os
 import secrets
 import shlex
-import subprocess
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass
 
+from ansible_collections.slipway.platform.plugins.module_utils._command import afterwards
 from ansible_collections.slipway.platform.plugins.module_utils._door import labels, pod
 from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl, Object, answer
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, NotReady
@@ -68,23 +67,15 @@ def started(kubectl: Kubectl, plan: Plan, seconds: int, progress: Progress) -> I
 
 @contextmanager
 def _removed(kubectl: Kubectl, name: str, progress: Progress) -> Iterator[int]:
-    """Delete the pod when the yielded descriptor is closed. A process in a session of its own does that, so it also works after SIGKILL.
+    """Delete the pod when the yielded descriptor is closed, also after SIGKILL.
 
     It also deletes the pods that reached their deadline because their caller's machine went away.
     """
     delete = shlex.join(kubectl.argv("delete", "pod", "--ignore-not-found", "--timeout=120s"))
     ended = f"--selector={labels.selector('')},{labels.COMPONENT}={labels.RUN} --field-selector=status.phase=Failed --wait=false"
-    reading, alive = os.pipe()
-    quiet = subprocess.DEVNULL
-    script = f"{delete} {ended}; read -r _; exec {delete} {name}"
-    remover = subprocess.Popen(["sh", "-c", script], stdin=reading, stdout=quiet, stderr=quiet, start_new_session=True)
-    os.close(reading)
-    try:
+    left = f"the pod {name} may still exist; delete it with: {shlex.join(kubectl.argv('delete', 'pod', name))}"
+    with afterwards(f"{delete} {name}", lambda: progress(left), first=f"{delete} {ended}") as alive:
         yield alive
-    finally:
-        os.close(alive)
-        if remover.wait():
-            progress(f"the pod {name} may still exist; delete it with: {shlex.join(kubectl.argv('delete', 'pod', name))}")
 
 
 def _wait(kubectl: Kubectl, name: str, progress: Progress) -> None:
