@@ -13,7 +13,7 @@ from simulator.corrections.kms import Kms
 from simulator.corrections.load_balancers import LoadBalancers
 from simulator.corrections.logs import Logs
 from simulator.corrections.quotas import Quotas
-from simulator.corrections.rds import Rds
+from simulator.corrections.rds_backups import Backups
 from simulator.corrections.route53 import Dns
 from simulator.corrections.sts import Sts
 from simulator.corrections.tagging import Tagging
@@ -29,7 +29,7 @@ BACKENDS: dict[str, type[Backend]] = {
     "elbv2": LoadBalancers,
     "kms": Kms,
     "logs": Logs,
-    "rds": Rds,
+    "rds": Backups,
     "resourcegroupstaggingapi": Tagging,
     "route53": Dns,
     "service-quotas": Quotas,

@@ -3,7 +3,7 @@
 """RDS with delays: instances take time to create, change and delete, and deferred changes wait for the maintenance window.
 
 Follows the RDS API reference (CreateDBInstance, ModifyDBInstance, DeleteDBInstance, ModifyDBParameterGroup) and the RDS User Guide ("Viewing DB instance
-status", "Using the schedule modifications setting"). Parameters are in rds_parameters.py.
+status", "Using the schedule modifications setting"). Parameters are in rds_parameters.py, backups in rds_backups.py.
 """
 
 from __future__ import annotations
@@ -66,6 +66,8 @@ class Instance(DBInstance):
 
     place: tuple[str, int] | None
     pending_modified_values: dict[str, Any]
+    replications: list[Any]
+    restorable: datetime | None = None
     needs_reboot = False
     performance_insights_enabled = False
     performance_insights_retention_period: int | None = None
@@ -73,6 +75,14 @@ class Instance(DBInstance):
     @property
     def endpoint(self) -> Any:
         return {"Address": self.place[0], "Port": self.place[1]} if self.place else None
+
+    @property
+    def latest_restorable_time(self) -> Any:
+        return self.restorable
+
+    @property
+    def db_instance_automated_backups_replications(self) -> Any:
+        return [{"DBInstanceAutomatedBackupsArn": each.arn} for each in self.replications if not each.ended]
 
     @property
     def db_parameter_group_status_list(self) -> Any:
@@ -141,7 +151,9 @@ class Rds(Parameters, Authorities, RDSResponse):
 
     def create_db_instance(self) -> ActionResult:
         self._pass()
-        ask = self.params
+        return ActionResult({"DBInstance": self._create(self.params)})
+
+    def _create(self, ask: Any) -> Any:
         version = ask.get("EngineVersion") or "17"
         if ask.get("Engine") != "postgres" or version.partition(".")[0] not in VERSIONS:
             raise RDSClientError("InvalidParameterCombination", f"Cannot find version {version} for {ask.get('Engine')}")
@@ -150,14 +162,17 @@ class Rds(Parameters, Authorities, RDSResponse):
         ask.setdefault("CACertificateIdentifier", rds_authorities.DEFAULT)
         if ask.get("StorageEncrypted"):
             ask["KmsKeyId"] = self._key_arn(ask.get("KmsKeyId") or "alias/aws/rds")
-        result = super().create_db_instance()
-        instance = self.backend.databases[ask["DBInstanceIdentifier"]]
+        instance: Any = self.backend.create_db_instance(ask)
         instance.__class__ = Instance
         instance.place, instance.status, instance.pending_modified_values = None, "creating", {}
         instance.performance_insights_enabled = bool(ask.get("EnablePerformanceInsights"))
         instance.performance_insights_retention_period = ask.get("PerformanceInsightsRetentionPeriod") or (7 if ask.get("EnablePerformanceInsights") else None)
         self.rds.lives[ask["DBInstanceIdentifier"]] = Life("creating", self.clock.now() + CREATING)
-        return result
+        self._created(instance)
+        return instance
+
+    def _created(self, instance: Any) -> None:
+        raise NotImplementedError
 
     def modify_db_instance(self) -> ActionResult:
         self._pass()

@@ -8,15 +8,18 @@ import json
 import re
 import secrets
 import string
+from dataclasses import replace
+from datetime import UTC, datetime
 from typing import Any
 
 from moto.core.responses import ActionResult
 from moto.rds.exceptions import RDSClientError
+from moto.rds.models import rds_backends
 
 from simulator.backend import Backend
-from simulator.corrections.rds import Rds
+from simulator.corrections.rds_backups import Backups
 from simulator.corrections.rds_parameters import KNOWN
-from simulator.world.postgres.instances import FAILED, GONE, RUNNING, STARTING, Databases, Facts, Name
+from simulator.world.postgres.instances import FAILED, GONE, RUNNING, STARTING, Databases, Facts, Name, Origin
 
 _ALPHABET = string.ascii_letters + string.digits + "!#$%&()*+,-.:;<=>?[]^_{|}~"  # RDS: no slash, quotes, at sign or space
 _LENGTH = 28
@@ -24,13 +27,16 @@ _PASSWORD = re.compile(r'(?=[!-~]+$)[^/@"]{8,128}')
 _RULE = "Only printable ASCII characters besides '/', '@', '\"', ' ' may be used."
 
 
-class RealRds(Rds):
+class RealRds(Backups):
     databases: Databases
 
     def _name(self, identifier: str) -> Name:
         return (self.current_account, self.region, identifier)
 
     # -- time: an operation ends only when the real server is ready
+
+    def _moment(self) -> datetime:
+        return datetime.now(UTC)  # the log of PostgreSQL has real times
 
     def _pass(self) -> None:
         super()._pass()
@@ -82,20 +88,17 @@ class RealRds(Rds):
         result = super().create_db_instance()
         instance = self.backend.databases[self.params["DBInstanceIdentifier"]]
         instance.master_username = instance.master_username or "postgres"
-        password = _new_secret(instance) if managed else given
-        self.rds.failures.pop(instance.db_instance_identifier, None)
-        facts = Facts(
-            self._name(instance.db_instance_identifier),
-            instance.address,
-            int(instance.port),
-            str(instance.engine_version),
-            instance.master_username,
-            password,
-            str(instance.db_name or ""),
-            self._values(instance),
-        )
-        self.databases.create(facts)
+        self.databases.create(replace(self._facts(instance), password=_new_secret(instance) if managed else given))
         return result
+
+    def _restored(self, instance: Any, source: Any, at: datetime) -> None:
+        self.databases.create(self._facts(instance), Origin(source.dbi_resource_id, at))
+
+    def _facts(self, instance: Any) -> Facts:
+        self.rds.failures.pop(instance.db_instance_identifier, None)
+        name, version = self._name(instance.db_instance_identifier), str(instance.engine_version)
+        master, database = instance.master_username, str(instance.db_name or "")
+        return Facts(name, instance.address, int(instance.port), version, master, "", database, self._values(instance), instance.dbi_resource_id)
 
     def reboot_db_instance(self) -> ActionResult:
         result = super().reboot_db_instance()
@@ -106,9 +109,15 @@ class RealRds(Rds):
 
     def delete_db_instance(self) -> ActionResult:
         result = super().delete_db_instance()
-        ask = self.params
-        self.databases.remove(self._name(ask["DBInstanceIdentifier"]), "" if ask.get("SkipFinalSnapshot") else str(ask.get("FinalDBSnapshotIdentifier") or ""))
+        instance = self.backend.databases[self.params["DBInstanceIdentifier"]]
+        saved = any(each.dbi_resource_id == instance.dbi_resource_id and each.snapshot_type == "manual" for each in self._all_snapshots())
+        self.databases.remove(
+            self._name(instance.db_instance_identifier), keep=saved or instance.dbi_resource_id in self.kept.automated or bool(instance.replications)
+        )
         return result
+
+    def _all_snapshots(self) -> list[Any]:
+        return [each for account in rds_backends.values() for backend in account.values() for each in backend.database_snapshots.values()]
 
     def modify_db_parameter_group(self) -> ActionResult:
         result = super().modify_db_parameter_group()
@@ -123,7 +132,7 @@ class RealRds(Rds):
     # -- parameters
 
     def _values(self, instance: Any) -> dict[str, str]:
-        group = self.backend.db_parameter_groups.get(instance.db_parameter_group_name)
+        group = self.backend.db_parameter_groups.get(instance.db_parameter_group_name or "")
         return {name: str(each["ParameterValue"]) for name, each in group.parameters.items() if each.get("ParameterValue")} if group else {}
 
     def _reload(self, group: Any) -> None:

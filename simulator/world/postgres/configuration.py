@@ -10,8 +10,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from datetime import datetime
 
 ADMIN = "rdsadmin"
+COMMIT = "SELECT pg_logical_emit_message(true, 'simulator', '');"
+"""A recovery only stops at a moment if the log has a commit after it."""
 _FORCE_SSL = "rds.force_ssl"
 _SSL_BY_DEFAULT = 15  # the first major version whose parameter group has it on
 # Sized for the instance's class, not for this machine.
@@ -64,8 +67,16 @@ def server(found: Applied, address: str, port: int, sockets: str) -> str:
         "ssl_key_file": "server.key",
         "logging_collector": "off",
         "log_destination": "stderr",
+        "wal_keep_size": "1000GB",  # the whole log is the instance's backup
+        "hot_standby": "off",  # it answers only after its recovery
     }
     return "".join(f"{name} = {_quoted(value)}\n" for name, value in {"password_encryption": "scram-sha-256", **found.values, **own}.items())
+
+
+def recovery(at: datetime) -> str:
+    """Return the settings that replay the log in the server's own folder up to a moment."""
+    own = {"restore_command": "false", "recovery_target_time": at.isoformat(sep=" "), "recovery_target_action": "promote"}
+    return "".join(f"{name} = {_quoted(value)}\n" for name, value in own.items())
 
 
 def access(force_ssl: bool) -> str:

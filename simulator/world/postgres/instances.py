@@ -16,12 +16,13 @@ import threading
 from collections.abc import Callable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
+from datetime import datetime
 from pathlib import Path
 
 from simulator.world.authority import Authority
 from simulator.world.parts import REAL, Part
 from simulator.world.places import Place, Places
-from simulator.world.postgres import configuration, programs
+from simulator.world.postgres import addresses, configuration, programs
 from simulator.world.postgres.server import Server, ServerError, kill_left
 
 Name = tuple[str, str, str]  # account, region, identifier
@@ -34,7 +35,10 @@ _FAILURES = (
 
 @dataclass(frozen=True)
 class Facts:
-    """An instance as RDS knows it. ``host``: its endpoint's name; ``version``: as it was asked for; ``password`` is never kept."""
+    """An instance as RDS knows it. ``host``: its endpoint's name; ``version``: as it was asked for; ``password`` is never kept.
+
+    ``origin``: its resource id, which names its data after its deletion.
+    """
 
     name: Name
     host: str
@@ -44,6 +48,15 @@ class Facts:
     password: str = field(repr=False)
     database: str = ""
     parameters: Mapping[str, str] = field(default_factory=dict)
+    origin: str = ""
+
+
+@dataclass(frozen=True)
+class Origin:
+    """The data of an instance, by its resource id, at a moment. A server keeps its whole log, so this is all that a snapshot or its copy needs."""
+
+    id: str
+    at: datetime
 
 
 @dataclass
@@ -60,7 +73,7 @@ class Instance:
 
 
 class Databases:
-    """All instances. ``folder``: holds their data and snapshots; ``address``: each listens there on its own port. Leaving ``with`` stops them."""
+    """All instances. ``folder``: holds their data, also for backups; ``address``: they listen there or beside it. Leaving ``with`` stops them."""
 
     def __init__(self, folder: Path, address: str, authority: Authority, places: Places, report: Callable[[str], None]) -> None:
         self._folder, self._address, self._authority, self._places, self._report = folder, address, authority, places, report
@@ -81,20 +94,21 @@ class Databases:
         """Return the reason why no instance can be created, or ""."""
         return "" if programs.find() else programs.MISSING
 
-    def create(self, facts: Facts) -> None:
-        """Start creating an instance. It replaces any instance of the same name."""
+    def create(self, facts: Facts, origin: Origin | None = None) -> None:
+        """Start creating an instance, empty or with data. It replaces any instance of the same name."""
         found = programs.find(facts.version.partition(".")[0])
         if found is None:
             raise ServerError(programs.MISSING)
         self.remove(facts.name)
-        server = Server(found, self._folder / "instances" / "-".join(facts.name), self._address, facts.port)
+        address = addresses.free(self._address, {each.server.address for each in self._all() if each.server.port == facts.port})
+        server = Server(found, self._folder / "instances" / "-".join(facts.name), address, facts.port)
         instance = Instance(facts, server, self.pool(f"rds {facts.name[2]}"), dict(facts.parameters))
         with self._lock:
             self._instances[facts.name] = instance
         if facts.version.partition(".")[0] != str(found.major):
             self._report(f"RDS instance {facts.name[2]}: asked for PostgreSQL {facts.version}, but runs this machine's {found.version}")
         verifier = _verifier(facts.password)
-        instance.worker.submit(self._guarded, instance, lambda: self._make(instance, verifier))
+        instance.worker.submit(self._guarded, instance, lambda: self._restore(instance, origin) if origin else self._make(instance, verifier))
 
     def state(self, name: Name) -> str:
         """Return STARTING, RUNNING (it answers now), FAILED or GONE. Restart an instance that has died."""
@@ -142,8 +156,8 @@ class Databases:
         instance, verifier = self._instances[name], _verifier(password)
         instance.worker.submit(self._guarded, instance, lambda: instance.server.run(configuration.password(instance.facts.master, verifier)))
 
-    def remove(self, name: Name, snapshot: str = "") -> None:
-        """Stop and delete the instance. With ``snapshot``, keep its data under that name."""
+    def remove(self, name: Name, keep: bool = False) -> None:
+        """Stop and delete the instance. With ``keep``, its data stays for restores."""
         with self._lock:
             instance = self._instances.pop(name, None)
         folder = self._folder / "instances" / "-".join(name)
@@ -153,10 +167,12 @@ class Databases:
             return
 
         def work() -> None:
+            if keep and instance.state == RUNNING:
+                instance.server.run(configuration.COMMIT)
             instance.server.stop()
             self._places.remove(instance.facts.host)
-            if snapshot:
-                kept = self._folder / "snapshots" / "-".join((*name[:2], snapshot))
+            if keep:
+                kept = self._folder / "backups" / instance.facts.origin
                 kept.parent.mkdir(parents=True, exist_ok=True)
                 folder.rename(kept)
             shutil.rmtree(folder, ignore_errors=True)
@@ -184,23 +200,35 @@ class Databases:
 
     def _make(self, instance: Instance, verifier: str) -> None:
         instance.server.make()
+        self._certify(instance)
+        self._start(instance, lambda: configuration.roles(instance.server.programs.major, instance.facts.master, verifier, instance.facts.database))
+
+    def _restore(self, instance: Instance, origin: Origin) -> None:
+        source = next((each for each in self._all() if each.facts.origin == origin.id), None)
+        if source:
+            source.worker.submit(source.server.run, configuration.COMMIT).result()
+        instance.server.make_from(source.server.folder if source else self._folder / "backups" / origin.id, origin.at)
+        self._certify(instance)
+        self._start(instance)
+
+    def _certify(self, instance: Instance) -> None:
         certificate, key = self._authority.files(instance.facts.host)
         instance.server.put("server.crt", certificate.read_bytes())
         instance.server.put("server.key", key.read_bytes())
-        self._start(instance, lambda: configuration.roles(instance.server.programs.major, instance.facts.master, verifier, instance.facts.database))
 
     def _start(self, instance: Instance, first: Callable[[], str] | None = None) -> None:
+        addresses.ensure(self._address, instance.server.address)
         self._configure(instance)
         instance.server.start(self._ended)
         for statement in first().split(";\n") if first else ():
             instance.server.run(f"{statement};")
-        self._places.put(instance.facts.host, Place(self._address))
+        self._places.put(instance.facts.host, Place(instance.server.address))
         instance.state = RUNNING
 
     def _configure(self, instance: Instance) -> None:
         server = instance.server
         found = configuration.applied(instance.parameters, server.programs.major, server.programs.parameters, server.programs.libraries)
-        server.put("postgresql.conf", configuration.server(found, self._address, server.port, server.sockets).encode())
+        server.put("postgresql.conf", configuration.server(found, server.address, server.port, server.sockets).encode())
         server.put("pg_hba.conf", configuration.access(found.force_ssl).encode())
         instance.left_out = dict(found.left_out)
         for name, why in found.left_out.items():

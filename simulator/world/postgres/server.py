@@ -16,6 +16,7 @@ import tempfile
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import datetime
 from pathlib import Path
 
 from simulator.world.postgres import configuration
@@ -51,7 +52,7 @@ class Server:
         command = ["initdb", "--username", configuration.ADMIN, "--auth", "trust", "--encoding", "UTF8", "--locale", "C.UTF-8", "--no-sync"]
         with self._reached() as (where, handle):
             made = subprocess.run(
-                [self.programs.path(command[0]), *command[1:], "--pgdata", where],
+                [self.programs.path(command[0]), *command[1:], "--wal-segsize", "1", "--pgdata", where],
                 **{**unprivileged(), "pass_fds": [handle], "cwd": "/", "env": _ENVIRONMENT},
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
@@ -61,6 +62,18 @@ class Server:
             )
         if made.returncode:
             raise ServerError(f"initdb: {made.stderr.strip()[-500:]}")
+        shutil.copytree(self.data, self.folder / "base", ignore=shutil.ignore_patterns("pg_wal"))
+
+    def make_from(self, source: Path, at: datetime) -> None:
+        """Create a server that recovers at its start: from the files that initdb made in the folder of another server, and that server's log."""
+        self.folder.mkdir(parents=True, mode=0o700)
+        shutil.copytree(source / "base", self.folder / "base", copy_function=os.link)
+        shutil.copytree(source / "base", self.data)
+        shutil.copytree(source / "data" / "pg_wal", self.data / "pg_wal", ignore=shutil.ignore_patterns("xlogtemp*"))
+        for each in (self.data, *self.data.rglob("*")):
+            self._give(each)
+        self.put("postgresql.auto.conf", configuration.recovery(at).encode())
+        self.put("recovery.signal", b"")
 
     def put(self, name: str, content: bytes) -> None:
         """Write a file into the data folder."""

@@ -12,6 +12,7 @@ import subprocess
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -84,7 +85,8 @@ class Region:
         held = self.secret() if not user else {"username": user, "password": password}
         found = programs.find()
         assert found is not None
-        options = {"hostaddr": "127.0.0.1", "host": host or self.describe()["Endpoint"]["Address"]}
+        host = host or self.describe()["Endpoint"]["Address"]
+        options = {"hostaddr": place.address if (place := self.places.find(host)) else "127.0.0.1", "host": host}
         options |= {"port": str(self.port), "dbname": database, "user": held["username"], "sslmode": mode, "sslrootcert": str(self.authority.ca_file)}
         connection = " ".join(f"{key}='{value}'" for key, value in options.items())
         environment = {"PATH": os.environ["PATH"], "PGPASSWORD": held["password"], "LC_ALL": "C.UTF-8"}
@@ -253,17 +255,48 @@ def test_what_died_is_started_again(region: Region) -> None:
 def test_the_final_snapshot_is_the_data(region: Region, tmp_path: Path) -> None:
     region.create()
     region.available()
-    host = region.describe()["Endpoint"]["Address"]
+    host, secret = region.describe()["Endpoint"]["Address"], region.secret()
+    region.ask("CREATE TABLE visits AS SELECT 7")
     region.rds.delete_db_instance(DBInstanceIdentifier="orders", FinalDBSnapshotIdentifier="last")
     assert region.describe()["DBInstanceStatus"] == "deleting"
     region.aws.clock.advance(CREATING)
     assert refused(region.describe)[0] == "DBInstanceNotFound"
-    kept = list((tmp_path / "databases" / "snapshots").iterdir())
-    assert [each.name.rpartition("-")[2] for each in kept] == ["last"]
-    assert (kept[0] / "data" / "PG_VERSION").exists()
     assert not list((tmp_path / "databases" / "instances").iterdir())
     assert region.places.find(host) is None
-    assert region.rds.describe_db_snapshots()["DBSnapshots"][0]["DBSnapshotIdentifier"] == "last"
+    region.rds.restore_db_instance_from_db_snapshot(DBInstanceIdentifier="orders", DBSnapshotIdentifier="last")
+    assert "MasterUserSecret" not in region.available()
+    assert region.ask("TABLE visits", user=secret["username"], password=secret["password"]) == (0, "7")
+
+
+def test_restores_of_restores_stop_at_their_moments_beside_the_source(region: Region, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("simulator.corrections.rds_backups.UPLOAD", timedelta())
+    region.create()
+    region.available()
+    secret = region.secret()
+
+    def ask(name: str, sql: str) -> tuple[int, str]:
+        return region.ask(sql, user=secret["username"], password=secret["password"], host=f"{name}.aaaaaaaaaa.{region.aws.region}.rds.amazonaws.com")
+
+    def settled(name: str) -> None:
+        region.databases.settle((*region.name[:2], name))
+        region.aws.clock.advance(CREATING)
+        assert region.rds.describe_db_instances(DBInstanceIdentifier=name)["DBInstances"][0]["DBInstanceStatus"] == "available", region.reports
+
+    ask("orders", "CREATE TABLE visits AS SELECT 1 AS n")
+    moment = datetime.now(UTC).replace(microsecond=0) + timedelta(seconds=1)
+    ask("orders", f"SELECT pg_sleep_until('{moment}'); DROP TABLE visits")
+    region.rds.restore_db_instance_to_point_in_time(SourceDBInstanceIdentifier="orders", TargetDBInstanceIdentifier="before", RestoreTime=moment)
+    settled("before")
+    assert ask("before", "INSERT INTO visits VALUES (2); SELECT sum(n) FROM visits") == (0, "3")
+    region.rds.create_db_snapshot(DBInstanceIdentifier="before", DBSnapshotIdentifier="three")
+    ask("before", "INSERT INTO visits VALUES (4)")
+    region.aws.clock.advance(CREATING)
+    region.rds.copy_db_snapshot(SourceDBSnapshotIdentifier="three", TargetDBSnapshotIdentifier="copied")
+    region.aws.clock.advance(CREATING)
+    region.rds.restore_db_instance_from_db_snapshot(DBInstanceIdentifier="again", DBSnapshotIdentifier="copied")
+    settled("again")
+    assert [ask(name, "SELECT sum(n) FROM visits")[1] for name in ("before", "again")] == ["7", "3"]
+    assert "does not exist" in ask("orders", "TABLE visits")[1]
 
 
 def test_without_a_snapshot_nothing_is_kept(region: Region, tmp_path: Path) -> None:
@@ -271,7 +304,7 @@ def test_without_a_snapshot_nothing_is_kept(region: Region, tmp_path: Path) -> N
     region.available()
     region.rds.delete_db_instance(DBInstanceIdentifier="orders", SkipFinalSnapshot=True)
     assert not list((tmp_path / "databases" / "instances").iterdir())
-    assert not (tmp_path / "databases" / "snapshots").exists()
+    assert not (tmp_path / "databases" / "backups").exists()
 
 
 def test_passwords_stand_nowhere_on_disk_and_in_no_report(region: Region, tmp_path: Path) -> None:
