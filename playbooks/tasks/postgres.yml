@@ -1,4 +1,11 @@
 ---
+- name: Choose the RDS instance
+  ansible.builtin.include_tasks:
+    file: rds_name.yml
+    apply: {tags: postgres}
+  when: postgres_provider == 'rds'
+  tags: postgres
+
 - name: Ensure the PostgreSQL databases
   ansible.builtin.include_role:
     name: slipway.platform.postgres
@@ -10,7 +17,7 @@
     postgres_registry: "{{ slipway.registry }}"
     postgres_tls: "{{ slipway.tls.postgres if postgres_provider == 'local' else {} }}"
     postgres_databases: "{{ __slipway_score.resources.postgres }}"
-    postgres_name: "slipway-{{ slipway_environment }}"
+    postgres_standby_region: "{{ (slipway_backups | default({}, true)).standby.region | default('') }}"
     postgres_network: "{{ slipway.network if postgres_provider == 'rds' else {} }}"
     postgres_ca_file: "{{ slipway_state_dir }}/rds/ca.crt"
     postgres_tags: "{{ slipway.tags }}"

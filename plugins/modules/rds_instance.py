@@ -17,13 +17,14 @@ description:
   - Waits until the instance is available and shows progress. If this fails, the error contains the cause that RDS reports. An instance that an earlier run
     started to create is waited for.
   - Changes that RDS cannot make (encryption and its key, the master user, the name of the database, an older version) are refused before anything is changed.
+  - An existing instance keeps a subnet group of another name if that has only subnets among O(subnets), as after a restore.
 options:
   name:
     description: Identifier of the instance.
     type: str
     required: true
   state:
-    description: Whether the instance should exist. V(absent) deletes it with its groups, after a final snapshot.
+    description: Whether the instance should exist. V(absent) deletes it with its groups and its temporary copies, after a final snapshot.
     type: str
     choices: [present, absent]
     default: present
@@ -74,6 +75,31 @@ options:
         later.
     type: str
     default: ""
+  keep_kms_key:
+    description: Whether an existing instance may have another key than O(kms_key). A restored instance has the key of its source.
+    type: bool
+    default: false
+    version_added: 0.1.0
+  snapshot:
+    description:
+      - Name or ARN of a snapshot, or ARN of automated backups that were replicated to this region, to create the instance from.
+      - An existing instance is refused, unless it was created from this snapshot.
+    type: str
+    default: ""
+    version_added: 0.1.0
+  replicate_backups:
+    description: Another region that gets a copy of the automated backups, and keeps it for O(backup_days). The module never stops a replication.
+    type: dict
+    version_added: 0.1.0
+    suboptions:
+      region:
+        description: The other region.
+        type: str
+        required: true
+      kms_key:
+        description: ARN of the key in that region that encrypts the copy.
+        type: str
+        required: true
   database:
     description: Name of the database to create with the instance. Not managed if omitted; a new instance then only has V(postgres).
     type: str
@@ -267,6 +293,12 @@ final_snapshot:
   description: Name of the final snapshot that O(state=absent) created.
   returned: success
   type: str
+shared_with:
+  description: Other instances in the subnet group of this one, such as one that was restored from it. O(state=absent) leaves the group for them.
+  returned: success
+  type: list
+  elements: str
+  version_added: 0.1.0
 notes:
   description: Information that needs attention, such as a parameter that needs a reboot.
   returned: success

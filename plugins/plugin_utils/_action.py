@@ -8,6 +8,7 @@ import ctypes
 import multiprocessing
 import os
 import signal
+import sys
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
@@ -18,7 +19,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator, Validati
 from ansible.module_utils.errors import UnsupportedError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils import _fence, _variables
+from ansible_collections.slipway.platform.plugins.module_utils import _fence, _modules, _variables
 from ansible_collections.slipway.platform.plugins.module_utils._ansible import Result, failure, to_json
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
@@ -134,8 +135,25 @@ class CoreAction(ActionBase):
         # Each run has a private folder of its own.
         _fence.RUN.path = Path(constants.DEFAULT_LOCAL_TMP, "lease.json")  # type: ignore[attr-defined]
         _fence.RUN.check(writes=False)
+        _modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
         result = to_json(self.work(checked.validated_parameters, self._task.check_mode, _show))
         return result | {"diff": []} if self.diff_if_shown and not self._task.diff else result
+
+    def _other_module(self, name: str, options: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
+        if not _keywords.is_local(self._connection):
+            return {"failed": True, "msg": "it must run on the controller; add delegate_to: localhost to the task"}
+        return self._inheriting(module_name=name, module_args=options, task_vars=variables | {"ansible_python_interpreter": sys.executable})
+
+    def _inheriting(self, **how: Any) -> dict[str, Any]:
+        """Execute a module with the user and the variables of this process. Ansible would put those into its command line, where everybody can read them."""
+        given, self._task.environment = getattr(self._task, "environment", None), []
+        if getattr(self._connection, "become", None):
+            self._connection.become = None
+        try:
+            result: dict[str, Any] = self._execute_module(**how)
+        finally:
+            self._task.environment = given
+        return result
 
 
 class BackgroundAction(CoreAction):
@@ -146,15 +164,7 @@ class BackgroundAction(CoreAction):
     def _carry_out(self, tmp: str | None, variables: dict[str, Any]) -> dict[str, Any]:
         if not (self._task.async_val and not self._task.check_mode and _keywords.is_local(self._connection) and self._has_work()):
             return super()._carry_out(tmp, variables)
-        # The module inherits the user and the variables of this process. Ansible would put those into its command line, where everybody can read them.
-        given, self._task.environment = getattr(self._task, "environment", None), []
-        if getattr(self._connection, "become", None):
-            self._connection.become = None
-        try:
-            result: dict[str, Any] = self._execute_module(module_args=self._task.args, task_vars=variables, wrap_async=True)
-        finally:
-            self._task.environment = given
-        return result
+        return self._inheriting(module_args=self._task.args, task_vars=variables, wrap_async=True)
 
     def _has_work(self) -> bool:
         """Return False for wrong arguments, too: only a run in the foreground can show their error."""

@@ -104,9 +104,9 @@ def in_account(environment: Environment) -> Things:
     found: Things = {("repository", each["name"]): (each, tags) for each in environment.role("registry", "__registry_repositories")}
     eks = {key: value for key, value in environment.inputs("eks").items() if key not in ("eks_kubeconfig", "eks_result")}
     found["cluster", eks["eks_name"]] = eks
-    postgres = environment.inputs("postgres")["postgres_name"]
+    postgres = environment.of("slipway.rds_name")
     found |= {(kind, f"{postgres}{rest}"): name for kind, rest in (("instance", ""), ("security group", "-database"), ("key", "-database"))}
-    found |= {("log group", each["name"]): name for each in environment.role("postgres", "__postgres_log_groups")}
+    found |= {("log group", each["name"]): name for each in environment.role("postgres", "__postgres_log_groups", postgres_name=postgres)}
     found |= {("secret", each["name"]): name for each in environment.role("secrets", "__secrets_in_aws")}
     found["role", environment.role("secrets", "__secrets_role")] = name
     found["pod identity", environment.inputs("secrets")["secrets_operator_namespace"]] = name

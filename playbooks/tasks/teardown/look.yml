@@ -32,7 +32,7 @@
 
 - name: Check that the database can be removed
   slipway.platform.rds_instance:
-    name: "slipway-{{ slipway_environment }}"
+    name: "{{ slipway.rds_name }}"
     state: absent
     final_snapshot: "{{ not __teardown_purge }}"
     lift_deletion_protection: true

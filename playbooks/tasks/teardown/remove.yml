@@ -82,8 +82,10 @@
     postgres_keep_data: "{{ not __teardown_purge }}"
     postgres_kubeconfig: "{{ __teardown_kubeconfig }}"
     postgres_registry: {host: ""}
-    postgres_name: "slipway-{{ slipway_environment }}"
+    postgres_name: "{{ __teardown_instance }}"
     postgres_tags: "{{ slipway.tags }}"
+  loop: "{{ slipway.rds_names }}"
+  loop_control: {loop_var: __teardown_instance}
 
 - name: Remove alarms and notices
   ansible.builtin.include_role:

@@ -80,6 +80,7 @@ class Settings:
     ingress_aws: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
     ingress_acme: Mapping[str, Any] = field(default_factory=dict)
+    postgres_name: str = ""
     postgres_backup_days: int = 7
     release_settings: Mapping[str, Any] = field(default_factory=dict)
 
@@ -148,6 +149,11 @@ class Settings:
     def local_name(self) -> str:
         """The environment's name among all on this machine: a part of the names of its containers, its network and its lock."""
         return "-".join(filter(None, (self.slipway_project, self.slipway_environment)))
+
+    @property
+    def rds_names(self) -> list[str]:
+        """The RDS instance in use. If the inventory names it, the instance with the default name follows, which it was probably restored from."""
+        return list(dict.fromkeys(filter(None, (self.postgres_name, f"slipway-{self.slipway_environment}"))))
 
     @property
     def registry_environment(self) -> str:

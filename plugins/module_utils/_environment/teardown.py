@@ -92,7 +92,7 @@ class Teardown:
     @property
     def keep(self) -> list[str]:
         """Kinds and names that ``aws_sweep`` keeps: data, and the key that decrypts it."""
-        data = [] if self.purge else ["file system", f"alias/slipway-{self.environment.name}-database"]
+        data = [] if self.purge else ["file system", *(f"alias/{name}-database" for name in self.environment.settings.rds_names)]
         return [*_KEEPS_DATA, *(["repository"] if self.registry_stays else []), *data]
 
     @property
@@ -149,7 +149,7 @@ class Teardown:
         # Afterwards the last snapshot is one of those found in AWS.
         snapshot = self.seen.last_snapshot if before else ""
         return [
-            *([f"- database snapshot {snapshot}, the last of slipway-{self.environment.name}"] if snapshot else []),
+            *([f"- database snapshot {snapshot}, the last of {self.environment.settings.rds_names[0]}"] if snapshot else []),
             *self._cluster_stays(),
             *(f"- {text}" for text in self.seen.inside.get("kept") or ()),
             *self._kept(),

@@ -46,6 +46,8 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "certificates": environment.certificates,
         "tls": environment.tls,
         "local_name": environment.settings.local_name,
+        "rds_name": environment.settings.rds_names[0],
+        "rds_names": environment.settings.rds_names,
         "certificate_sources": certificates.sources(environment),
         "owned": {kind: dict(environment.results.owned(kind)) for kind in OWNED},
         "parts": _table.lines(("ROLE", "OWNS", "PART"), environment.results.parts()),

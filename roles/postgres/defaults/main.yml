@@ -29,6 +29,8 @@ postgres_admin_extensions: [vector]
 
 # For Amazon RDS.
 postgres_name: ""
+postgres_snapshot: ""
+postgres_standby_region: ""
 postgres_network: {}
 postgres_instance_class: db.t4g.medium
 postgres_storage_gib: 20

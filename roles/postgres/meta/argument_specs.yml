@@ -165,9 +165,19 @@ argument_specs:
         elements: str
         default: [vector]
       postgres_name:
-        description: Name of the RDS instance and of all its resources. Required for V(rds).
+        description: Name of the RDS instance and of all its resources. Required for V(rds). The playbooks default to C(slipway-<environment>).
         type: str
         default: ""
+      postgres_snapshot:
+        description: Snapshot to create the RDS instance from, such as the final one of a removed instance, or the ARN of replicated backups.
+        type: str
+        default: ""
+        version_added: 0.1.0
+      postgres_standby_region:
+        description: Region that gets a copy of the automated backups of RDS.
+        type: str
+        default: ""
+        version_added: 0.1.0
       postgres_network:
         description: Network of the RDS instance. Required for V(rds).
         type: dict

@@ -16,6 +16,7 @@
         keep_automated_backups: "{{ postgres_keep_data }}"
         lift_deletion_protection: true
         timeout: "{{ postgres_rds_timeout }}"
+      register: __postgres_removed
 
     - name: Remove the security group
       slipway.platform.security_group:
@@ -29,9 +30,9 @@
         state: absent
       when: postgres_log_exports | length > 0
 
-    # Snapshots and backups encrypted with the key are unreadable without it.
+    # Snapshots, backups and restored instances are unreadable without the key.
     - name: Schedule the deletion of the KMS key
       slipway.platform.kms_key:
         keys: [{alias: "{{ postgres_name }}-database"}]
         state: absent
-      when: not postgres_keep_data and postgres_kms_key | length == 0
+      when: not postgres_keep_data and postgres_kms_key | length == 0 and __postgres_removed.shared_with | length == 0

@@ -127,6 +127,7 @@ __postgres_client_images:
 __postgres_client_objects: "{{ lookup('slipway.platform.template', 'client.yml.j2') | from_yaml_all | select | list }}"
 
 __postgres_kms_key: "{{ postgres_kms_key or (__postgres_key['keys'].values() | first).arn }}"
+__postgres_replication: {region: "{{ postgres_standby_region }}", kms_key: "{{ (__postgres_standby_key['keys'].values() | first).arn }}"}
 __postgres_log_groups: >-
   {%- set items = [] -%}
   {%- for name in postgres_log_exports -%}

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
-from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import fields, groups, plan, settle
+from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import backups, fields, groups, plan, settle
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.groups import Part
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.read import Found, read
@@ -38,6 +38,7 @@ class Result(Converged):
     pending: dict[str, Any] = field(default_factory=dict)
     pending_reboot: bool = False
     final_snapshot: str = ""
+    shared_with: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
 
 
@@ -47,15 +48,50 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
         return _absent(aws, request, found, check_mode)
     if found.instance and settle.status(found.instance) not in settle.SETTLED:
         found = replace(found, instance=_foreseen(found.instance) if check_mode else _settled(aws, request, found.instance))
+    if request.snapshot and not found.instance:
+        return _restored(aws, request, found, check_mode)
     instance = plan.update(aws, request, found.instance) if found.instance else plan.create(request)
-    parts = [groups.subnets(request, found), groups.parameters(aws, request, found), instance]
+    shares = found.instance and fields.subnet_group(found.instance) != request.name
+    parts = [*([] if shares else [groups.subnets(request, found)]), groups.parameters(aws, request, found), instance]
     there = found.instance
     if not check_mode:
         for part in parts:
             take(aws, part.steps, _is_busy)
         if any(part.steps for part in parts):
             there = settle.settled(aws, request, settle.reached(request, _differs(instance)))
+    if request.replicate_backups:
+        parts.append(_replicated(aws, request, there, check_mode))
     return _result(request, parts, there)
+
+
+def _restored(aws: Aws, request: Request, found: Found, check_mode: bool) -> Result:
+    """Create the instance from a backup. Then set all that a restore does not bring, above all the managed password."""
+    replicated = ":auto-backup:" in request.snapshot
+    if not replicated:
+        backups.require_snapshot(aws, request.snapshot, request.name)
+    parts = [groups.subnets(request, found), groups.parameters(aws, request, found), plan.create(request)]
+    if check_mode:
+        return _result(request, parts, None)
+    take(aws, [step for part in parts[:-1] for step in part.steps], _is_busy)
+    wanted = request.fields
+    place = backups.Place(
+        wanted["instance_class"], request.name, wanted.get("security_groups", ()), request.parameter_group, multi_az=bool(wanted.get("multi_az"))
+    )
+    if replicated:
+        backups.restore_moment(aws, request.name, {"SourceDBInstanceAutomatedBackupsArn": request.snapshot}, None, place)
+    else:
+        backups.restore_snapshot(aws, request.name, request.snapshot, place)
+    settle.settled(aws, request)
+    done, first = ensure(aws, replace(request, apply_immediately=True), check_mode), _converged(parts)
+    return replace(done, before=first["before"], actions=(*first["actions"], *done.actions))
+
+
+def _replicated(aws: Aws, request: Request, instance: Mapping[str, Any] | None, check_mode: bool) -> Part:
+    part = plan.replication(request, instance)
+    if instance and request.replicate_backups and not check_mode:
+        other = Aws(replace(aws.access, region=request.replicate_backups["region"]), aws.progress, aws.clock)
+        take(other, [replace(step, parameters={**step.parameters, "SourceDBInstanceArn": instance["DBInstanceArn"]}) for step in part.steps], _is_busy)
+    return part
 
 
 def _settled(aws: Aws, request: Request, instance: Mapping[str, Any]) -> dict[str, Any] | None:
@@ -90,17 +126,20 @@ def _is_busy(error: SlipwayError) -> bool:
 
 def _absent(aws: Aws, request: Request, found: Found, check_mode: bool) -> Result:
     parts, snapshot = plan.delete(aws, request, found)
+    copies, users = plan.sharing(request, found)
     if not check_mode:
-        if found.instance and settle.status(found.instance) not in (*settle.SETTLED, *settle.FAILED, "deleting"):
-            settle.settled(aws, request)  # RDS can't delete an instance that it is changing
+        for each in filter(None, (*copies, found.instance)):
+            if settle.status(each) not in (*settle.SETTLED, *settle.FAILED, "deleting"):
+                settle.settled(aws, replace(request, name=each["DBInstanceIdentifier"]))  # RDS can't delete an instance that it is changing
         for part in parts:
+            about = replace(request, name=part.name.rpartition(" ")[2])
             for step in part.steps:
                 take(aws, [step], _is_busy)
                 if step.operation == "modify_db_instance":
-                    settle.unprotected(aws, request)
+                    settle.unprotected(aws, about)
             if part.name.startswith("instance "):
-                settle.gone(aws, request)
-    return Result(**_converged(parts), name=request.name, final_snapshot=snapshot)
+                settle.gone(aws, about)
+    return Result(**_converged(parts), name=request.name, final_snapshot=snapshot, shared_with=users)
 
 
 def _converged(parts: Iterable[Part]) -> dict[str, Any]:

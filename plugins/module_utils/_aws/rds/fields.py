@@ -41,6 +41,10 @@ def parameter_group(instance: Instance) -> str:
     return str(next((each["DBParameterGroupName"] for each in instance.get("DBParameterGroups") or ()), ""))
 
 
+def subnet_group(instance: Instance) -> str:
+    return str((instance.get("DBSubnetGroup") or {}).get("DBSubnetGroupName", ""))
+
+
 FIELDS: Mapping[str, Field] = {
     "engine_version": Field("EngineVersion"),
     "instance_class": Field("DBInstanceClass"),

@@ -31,6 +31,12 @@ OPTIONS: dict[str, Any] = {
     "multi_az": {"type": "bool"},
     "encrypted": {"type": "bool", "default": True},
     "kms_key": {"type": "str", "default": "", "no_log": False},
+    "keep_kms_key": {"type": "bool", "default": False},
+    "snapshot": {"type": "str", "default": ""},
+    "replicate_backups": {
+        "type": "dict",
+        "options": {"region": {"type": "str", "required": True}, "kms_key": {"type": "str", "required": True, "no_log": False}},
+    },
     "database": {"type": "str", "default": ""},
     "username": {"type": "str", "default": "postgres"},
     "secret_kms_key": {"type": "str", "default": "", "no_log": False},
@@ -95,6 +101,9 @@ class Request:
     fields: Mapping[str, Any] = field(default_factory=dict)
     encrypted: bool = True
     kms_key: str = ""
+    keep_kms_key: bool = False
+    snapshot: str = ""
+    replicate_backups: Mapping[str, str] | None = None
     database: str = ""
     username: str = "postgres"
     secret_kms_key: str = ""
@@ -128,7 +137,7 @@ def request(params: Mapping[str, Any]) -> Request:
     same = ("name", "engine_version", "upgrades", "encrypted", "kms_key", "database", "username", "secret_kms_key", "purge_tags", "apply_immediately")
     ends = ("final_snapshot", "keep_automated_backups", "lift_deletion_protection", "timeout")
     return Request(
-        **{key: params[key] for key in (*same, *ends)},
+        **{key: params[key] for key in (*same, *ends, "keep_kms_key", "snapshot", "replicate_backups")},
         present=params["state"] == "present",
         fields={key: _field(key, params[key]) for key in COMPARED if params[key] is not None},
         parameters={"rds.force_ssl": "1", **{key: _parameter(value) for key, value in params["parameters"].items()}},
@@ -149,6 +158,10 @@ def _check(params: Mapping[str, Any]) -> None:
         raise InvalidInput(f"max_storage_gib: {most} must be more than storage_gib ({params['storage_gib']}), or 0 to keep storage from growing")
     if params["kms_key"] and not params["encrypted"]:
         raise InvalidInput("kms_key: only an encrypted instance has a key; set encrypted: true or leave kms_key out")
+    if params["replicate_backups"] and params["backup_days"] == 0:
+        raise InvalidInput("replicate_backups: with backup_days 0, RDS makes no backups; write 1 or more")
+    if (params["replicate_backups"] or {}).get("region") == params["region"]:
+        raise InvalidInput(f"replicate_backups: {params['region']} is the instance's own region; write another one")
     for option in ("subnets", "security_groups"):
         if any(not each for each in params[option] or ()):
             raise InvalidInput(f"{option}: an entry is empty")

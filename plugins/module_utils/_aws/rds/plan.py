@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws import keys, tags
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
-from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import fields, settle
+from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import backups, fields, settle
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.groups import Part, tag_steps
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.read import Found
@@ -29,11 +29,19 @@ def create(request: Request) -> Part:
     ask |= {key: value for key, value in optional.items() if value}
     for name, value in wanted.items():
         ask |= fields.created(name, value)
+    if request.snapshot:  # ensure.py takes this step
+        return Part(what, {}, after, (Step(f"restore {what} from {request.snapshot}", "rds", ""),))
     return Part(what, {}, after, (Step(f"create {what}", "rds", "create_db_instance", ask),))
 
 
 def update(aws: Aws, request: Request, instance: Mapping[str, Any]) -> Part:
     """Plan the changes of an instance. ``instance``: answer of DescribeDBInstances."""
+    if request.snapshot and tags.mapping(instance.get("TagList")).get(backups.SOURCE_TAG) != request.snapshot:
+        raise Conflict(
+            f"instance {request.name} in {aws.region} exists, so {request.snapshot} can't be restored under that name; "
+            "leave the snapshot out, or choose another name for the instance",
+            instance=request.name,
+        )
     _unchangeable(aws, request, instance)
     version = _upgrade(request.name, instance["EngineVersion"], request.engine_version, request.upgrades)
     notes = [version.note] if version.note else []
@@ -52,7 +60,8 @@ def update(aws: Aws, request: Request, instance: Mapping[str, Any]) -> Part:
     after_tags = tags.wanted(had, request.tags, request.purge_tags)
     differs = {name: value for name, value in wanted.items() if before[name] != value}
     steps = (*_modify(request, instance, differs, version), *tag_steps(f"instance {request.name}", instance["DBInstanceArn"], had, after_tags))
-    fixed = _fixed(request)
+    fixed = _fixed(request) | {"subnet_group": fields.subnet_group(instance)}
+    fixed |= {"kms_key": instance.get("KmsKeyId", "")} if request.keep_kms_key else {}
     return Part(f"instance {request.name}", {**before, **fixed, "tags": had}, {**wanted, **fixed, "tags": after_tags}, steps, tuple(notes))
 
 
@@ -80,16 +89,18 @@ def _asks_for_version(version: Upgrade, request: Request, then: str) -> bool:
 
 def _unchangeable(aws: Aws, request: Request, instance: Mapping[str, Any]) -> None:
     wanted: dict[str, Any] = {"encrypted": request.encrypted, "username": request.username, "database": request.database}
-    wanted |= {"engine": "postgres", "subnet group": request.name}
+    # A restored instance has the subnet group of its source.
+    subnets = {each["SubnetIdentifier"] for each in (instance.get("DBSubnetGroup") or {}).get("Subnets") or ()}
+    wanted |= {"engine": "postgres", "subnet group": fields.subnet_group(instance) if subnets and subnets <= set(request.subnets) else request.name}
     present = {
         "encrypted": bool(instance.get("StorageEncrypted")),
         "username": instance.get("MasterUsername"),
         "database": instance.get("DBName", "") if request.database else "",
         "engine": instance.get("Engine"),
-        "subnet group": (instance.get("DBSubnetGroup") or {}).get("DBSubnetGroupName"),
+        "subnet group": fields.subnet_group(instance),
     }
     wrong = [f"{key} is {present[key] or 'none'}, not {value or 'none'}" for key, value in wanted.items() if present[key] != value]
-    if request.kms_key and not keys.same(aws, request.kms_key, instance.get("KmsKeyId") or ""):
+    if request.kms_key and not request.keep_kms_key and not keys.same(aws, request.kms_key, instance.get("KmsKeyId") or ""):
         wrong.append(f"kms_key is {instance.get('KmsKeyId') or 'none'}, not {request.kms_key}")
     if wrong:
         raise Conflict(
@@ -155,7 +166,8 @@ def _numbers(version: str) -> tuple[int, ...]:
 
 def delete(aws: Aws, request: Request, found: Found) -> tuple[list[Part], str]:
     """Plan the deletion. Return the parts in the order in which they are deleted, and the name of the final snapshot ("" for none)."""
-    parts, snapshot = [], ""
+    copies, users = sharing(request, found)
+    parts, snapshot = [_delete_copy(each) for each in copies], ""
     if found.instance:
         deleting = settle.status(found.instance) == "deleting"
         if not deleting:
@@ -163,13 +175,37 @@ def delete(aws: Aws, request: Request, found: Found) -> tuple[list[Part], str]:
             snapshot = _free_snapshot(aws, request.name) if request.final_snapshot else ""
         steps = () if deleting else tuple(_delete_steps(request, found.instance, snapshot))
         parts.append(Part(f"instance {request.name}", {"arn": found.instance["DBInstanceArn"]}, {}, steps))
-    if found.subnet_group:
+    if found.subnet_group and not users:
         step = Step(f"delete subnet group {request.name}", "rds", "delete_db_subnet_group", {"DBSubnetGroupName": request.name})
         parts.append(Part(f"subnet group {request.name}", {"arn": found.subnet_group["DBSubnetGroupArn"]}, {}, (step,)))
-    for group in found.groups:
+    for group in sorted(set(found.groups) - {fields.parameter_group(each) for each in found.others if each not in copies}):
         step = Step(f"delete parameter group {group}", "rds", "delete_db_parameter_group", {"DBParameterGroupName": group})
         parts.append(Part(f"parameter group {group}", {"name": group}, {}, (step,)))
     return parts, snapshot
+
+
+def sharing(request: Request, found: Found) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return the temporary copies of the instance, and the names of all other instances in its subnet group, such as one that was restored by hand."""
+    group = fields.subnet_group(found.instance) if found.instance else request.name
+    copies = [each for each in found.others if backups.copy_label(request.name, each, group)]
+    return copies, [each["DBInstanceIdentifier"] for each in found.others if each not in copies and fields.subnet_group(each) == request.name]
+
+
+def _delete_copy(instance: Mapping[str, Any]) -> Part:
+    name = instance["DBInstanceIdentifier"]
+    steps = () if settle.status(instance) == "deleting" else tuple(_delete_steps(Request(name), instance, ""))
+    return Part(f"instance {name}", {"arn": instance["DBInstanceArn"]}, {}, steps)
+
+
+def replication(request: Request, instance: Mapping[str, Any] | None) -> Part:
+    """Plan the copy of the automated backups in another region. Its step is for that region, and lacks the ARN of the instance."""
+    assert request.replicate_backups
+    region, what = request.replicate_backups["region"], f"backups of {request.name}"
+    there = sorted(each["DBInstanceAutomatedBackupsArn"].split(":")[3] for each in (instance or {}).get("DBInstanceAutomatedBackupsReplications") or ())
+    ask = {"KmsKeyId": request.replicate_backups["kms_key"], "BackupRetentionPeriod": request.fields.get("backup_days", 7)}
+    step = Step(f"replicate the {what} to {region}", "rds", "start_db_instance_automated_backups_replication", ask)
+    notes = [f"the {what} also go to {each}; to end that: aws rds stop-db-instance-automated-backups-replication" for each in there if each != region]
+    return Part(what, {"regions": there}, {"regions": sorted({*there, region})}, () if region in there else (step,), tuple(notes))
 
 
 def _refuse_deletion(aws: Aws, request: Request, instance: Mapping[str, Any]) -> None:

@@ -16,7 +16,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.options 
 
 @dataclass(frozen=True)
 class Found:
-    """Existing resources; None or empty if there are none. ``parameters``: those that were set. ``groups``: all parameter groups that the instance ever had."""
+    """Existing resources; None or empty if there are none. ``parameters``: those that were set. ``groups``: all parameter groups that the instance ever had.
+
+    ``others``: all other instances of the region; only read for a deletion.
+    """
 
     instance: dict[str, Any] | None = None
     subnet_group: dict[str, Any] | None = None
@@ -25,11 +28,16 @@ class Found:
     parameter_group_tags: Mapping[str, str] = field(default_factory=dict)
     parameters: Mapping[str, str] = field(default_factory=dict)
     groups: tuple[str, ...] = ()
+    others: tuple[dict[str, Any], ...] = ()
 
 
 def instance(aws: Aws, name: str) -> dict[str, Any] | None:
     answer = aws.find("rds", "describe_db_instances", DBInstanceIdentifier=name)
     return answer["DBInstances"][0] if answer and answer["DBInstances"] else None
+
+
+def instances(aws: Aws) -> list[dict[str, Any]]:
+    return aws.listed("rds", "describe_db_instances", "DBInstances")
 
 
 def read(aws: Aws, request: Request) -> Found:
@@ -51,6 +59,7 @@ def read(aws: Aws, request: Request) -> Found:
         parameter_group_tags=names(group, "DBParameterGroupArn"),
         parameters=_parameters(aws, request.parameter_group) if group else {},
         groups=tuple(sorted(ours)),
+        others=() if request.present else tuple(each for each in instances(aws) if each["DBInstanceIdentifier"] != request.name),
     )
 
 

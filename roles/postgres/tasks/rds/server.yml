@@ -19,6 +19,15 @@
   register: __postgres_key
   when: postgres_kms_key | length == 0
 
+- name: Ensure the KMS key of the backups in the standby region
+  slipway.platform.kms_key:
+    region: "{{ postgres_standby_region }}"
+    keys:
+      - {alias: "{{ postgres_name }}-database", description: "The database {{ postgres_name }} and the password of its master user", rotation: true}
+    tags: "{{ postgres_tags }}"
+  register: __postgres_standby_key
+  when: postgres_standby_region | length > 0
+
 - name: Ensure the log groups and their retention
   slipway.platform.log_group:
     groups: "{{ __postgres_log_groups }}"
@@ -35,6 +44,9 @@
     max_storage_gib: "{{ postgres_max_storage_gib }}"
     multi_az: "{{ postgres_multi_az }}"
     kms_key: "{{ __postgres_kms_key }}"
+    keep_kms_key: "{{ postgres_kms_key | length == 0 }}"
+    snapshot: "{{ postgres_snapshot }}"
+    replicate_backups: "{{ __postgres_replication if postgres_standby_region else omit }}"
     secret_kms_key: "{{ __postgres_kms_key }}"
     port: "{{ __postgres_port }}"
     parameters: "{{ __postgres_rds_parameters | combine(postgres_parameters) }}"
