@@ -1,6 +1,6 @@
 ---
-# ansible-playbook playbooks/delete.yml -i local -e database=orders-db [-e volume=orders-files] [-e confirm=prod]
-# Deletes a database or a volume that no service uses, for good. site.yml and status.yml name those.
+# ansible-playbook playbooks/delete.yml -i local -e database=orders-db [-e volume=orders-files] [-e copy=old261201100000] [-e confirm=prod]
+# Deletes a database or a volume that no service uses, or the old data that a restore has kept, for good. site.yml and status.yml name those.
 - name: Delete unused data
   hosts: all
   gather_facts: false
@@ -21,16 +21,29 @@
       vars:
         __unused_dry: true
 
+    - name: Check that the kept copy exists
+      slipway.platform.backup_copy: &copy
+        site: "{{ lookup('slipway.platform.site') }}"
+        name: "{{ copy }}"
+        step: delete
+      check_mode: true
+      changed_when: false
+      when: copy is defined
+
     - name: Check that data is named
       ansible.builtin.assert:
-        that: __slipway_unused.objects | length > 0
+        that: __slipway_unused.objects | length > 0 or copy is defined
         fail_msg: "add -e database=<name> or -e volume=<name>; unused: {{ __slipway_unused.unused | map(attribute='name') | join(', ') or 'nothing' }}"
         quiet: true
 
     - name: Ask first, and record the change
       ansible.builtin.import_tasks: tasks/consent.yml
       vars:
-        __consent_action: "delete the unused data {{ __slipway_unused.objects | map(attribute='name') | join(' and ') }}"
+        __consent_action: "delete the unused data {{ (__slipway_unused.objects | map(attribute='name') + ([copy] if copy is defined else [])) | join(' and ') }}"
 
     - name: Delete the data
       ansible.builtin.import_tasks: tasks/unused_data.yml
+
+    - name: Delete the kept copy
+      slipway.platform.backup_copy: *copy
+      when: copy is defined

@@ -24,6 +24,9 @@
     release_rollout_by: "{{ requester | default(__slipway_user) if release_rollout else '' }}"
     release_author: "{{ __promotion_plan.plan.requester | default(requester) | default(__slipway_user) }}"
     release_store: "{{ slipway.store }}"
+    # Nothing may keep a rollback waiting.
+    release_backups: >-
+      {{ lookup('slipway.platform.site') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
     release_scope: "{{ __slipway_scope }}"
     release_dns: "{{ slipway.cluster.dns | default([]) }}"
     release_zones: "{{ slipway.cluster.zones_on_demand | default([]) }}"

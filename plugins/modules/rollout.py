@@ -83,6 +83,11 @@ options:
     description: Person or pipeline that makes the release. A new revision records this name.
     type: str
     default: ""
+  way_back:
+    description: A text for the end of the error if the release fails after it has begun. M(slipway.platform.backup_save) returns it.
+    type: str
+    default: ""
+    version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.signer.optional
   - slipway.platform.k8s_set

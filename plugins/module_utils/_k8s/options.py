@@ -35,7 +35,7 @@ K8S_APPLY: dict[str, Any] = {
     "wait": {"type": "bool", "default": True},
     "keep_needed": {"type": "bool", "default": False},
 }
-RELEASE: dict[str, Any] = {**_SET, "revision": {"type": "str"}, "author": {"type": "str", "default": ""}}
+RELEASE: dict[str, Any] = {**_SET, "revision": {"type": "str"}, "author": {"type": "str", "default": ""}, "way_back": {"type": "str", "default": ""}}
 RELEASE_CONSTRAINTS: dict[str, Any] = {
     "mutually_exclusive": [("revision", "definitions"), ("revision", "src")],
     "required_one_of": [("revision", "definitions", "src")],

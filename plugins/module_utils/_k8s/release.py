@@ -7,7 +7,8 @@ A new release, the return after a failure and the return on demand all use the s
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -114,6 +115,17 @@ def _serve(
     history.confirm(*place, revision)
     number = history.finish(*place, revision)
     return handover.remove(client, added, progress, lambda: history.read(*place)[-1].number > number), number, True
+
+
+@contextmanager
+def advising(way_back: str | None) -> Iterator[None]:
+    """Add the way back for the data to the error of a release that has begun, and so may have migrated."""
+    try:
+        yield
+    except SlipwayError as error:
+        if way_back and "revision" in error.facts:
+            raise type(error)(f"{error.message}\n  {way_back}", **error.facts) from None
+        raise
 
 
 def nothing(request: Request) -> Result:

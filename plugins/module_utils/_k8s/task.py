@@ -48,7 +48,8 @@ def release(params: Mapping[str, Any], check: bool, progress: Progress) -> relea
     request = release_request(params, check)
     if check and not Path(params["kubeconfig"]).exists():
         return releases.nothing(request)
-    return releases.release(Client(connect(Path(params["kubeconfig"]))), request, progress)
+    with releases.advising(params.get("way_back")):
+        return releases.release(Client(connect(Path(params["kubeconfig"]))), request, progress)
 
 
 def release_request(params: Mapping[str, Any], check: bool) -> releases.Request:

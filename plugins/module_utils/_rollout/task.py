@@ -68,6 +68,11 @@ class Result(releases.Result):
 
 def rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Result:
     """Release the manifests with the strategies of their services, or, without manifests, resume the rollouts that have begun."""
+    with releases.advising(params.get("way_back")):
+        return _rollout(params, check, progress)
+
+
+def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Result:
     params = plain(dict(params), "options")
     request = release_request(params, check)
     if params["word"] == "abort" and request.apply.manifests:

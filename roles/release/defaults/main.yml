@@ -25,6 +25,7 @@ release_tree_objects: []
 release_definitions: []
 release_store: {}
 release_scope: {}
+release_backups: {}
 release_signer: {}
 release_rollout_signer: {}
 release_registry: {}

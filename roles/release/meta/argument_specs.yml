@@ -149,6 +149,10 @@ argument_specs:
         description: If set, the role refuses rejected images and services that were not promoted (option C(scope) of C(serving_admit)).
         type: dict
         default: {}
+      release_backups:
+        description: If set, the role creates a point in the backups before a migration (option C(site) of C(backup_save)).
+        type: dict
+        default: {}
       release_signer:
         description: >-
           Key that signs a statement, attached to the digests of the services, that they were deployed here, as in

@@ -9,4 +9,5 @@
     timeout: "{{ release_timeout }}"
     force: "{{ release_force }}"
     author: "{{ release_author }}"
+    way_back: "{{ __release_saved.way_back | default('') }}"
   register: __release

@@ -30,6 +30,10 @@
     imported: "{{ release_imported }}"
   when: release_scope | length > 0
 
+- name: Create a point in the backups before a migration
+  ansible.builtin.include_tasks: point.yml
+  when: release_backups | length > 0 and release_tree | length == 0 and __release_rendered.definitions is defined
+
 - name: Release the services
   ansible.builtin.include_tasks: "{{ 'tree' if release_tree | length > 0 else 'rollout' if __release_rendered.strategies or release_only else 'cluster' }}.yml"
 

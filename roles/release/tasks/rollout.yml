@@ -10,6 +10,7 @@
     timeout: "{{ release_timeout }}"
     force: "{{ release_force }}"
     author: "{{ release_author }}"
+    way_back: "{{ __release_saved.way_back | default('') }}"
     strategies: "{{ (__release_rendered | default({})).strategies | default([]) }}"
     only: "{{ release_only }}"
     monitoring: "{{ release_monitoring }}"

@@ -1,0 +1,31 @@
+---
+# ansible-playbook playbooks/backup.yml -i prod [-e point=before-import] [-e service=hello] [-e resource=db] [-e list=true]
+# Saves now, and lists the points. With list=true it only lists them, and takes no Lease.
+- name: Save the data now
+  hosts: all
+  gather_facts: false
+  vars_files: [vars.yml]
+  module_defaults:
+    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
+  vars:
+    slipway_stage: backup
+    slipway_needs: [cluster_result]
+    slipway_reads: "{{ list | default(false) | bool }}"
+  pre_tasks:
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
+
+  tasks:
+    - name: Create a point
+      slipway.platform.backup_save:
+        site: "{{ lookup('slipway.platform.site') }}"
+        service: "{{ service | default('') }}"
+        resource: "{{ resource | default('') }}"
+        point: "{{ point | default('') }}"
+      when: not slipway_reads
+
+    - name: List the points
+      slipway.platform.backup_info:
+        site: "{{ lookup('slipway.platform.site') }}"
+        service: "{{ service | default('') }}"
+        resource: "{{ resource | default('') }}"

@@ -1,0 +1,32 @@
+---
+# ansible-playbook playbooks/restore.yml -i prod -e service=hello -e to=2026-12-01T10:00:00Z [-e resource=db] [-e confirm=prod]
+# Returns the data of a service to a moment or a point, and keeps the old data. After an interruption, repeat the command.
+- name: Restore a service
+  hosts: all
+  gather_facts: false
+  vars_files: [vars.yml]
+  module_defaults:
+    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
+  vars:
+    slipway_stage: restore
+    slipway_needs: [cluster_result]
+  pre_tasks:
+    - name: End this play if no service is named
+      ansible.builtin.meta: end_play
+      when: service is not defined
+
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
+
+  tasks:
+    - name: Restore beside the live data, and compare
+      slipway.platform.backup_restore:
+        site: "{{ lookup('slipway.platform.site') }}"
+        service: "{{ service }}"
+        resource: "{{ resource | default('') }}"
+        to: "{{ to | default('') | string }}"
+        damaged: "{{ damaged | default(false) }}"
+      register: __swap
+
+    - name: Ask first, and swap
+      ansible.builtin.import_tasks: tasks/swap.yml

@@ -1,0 +1,47 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: site
+short_description: Return the environment as the modules for backups need it
+version_added: 0.1.0
+author: Slipway maintainers (@slipway)
+description:
+  - Returns the option C(site) of M(slipway.platform.backup_save) and its relatives. The play needs Slipway's C(vars.yml), and the results of the roles.
+  - The variable C(history) names an earlier history of the store to read from.
+"""
+
+EXAMPLES = r"""
+- name: List the points
+  slipway.platform.backup_info:
+    site: "{{ lookup('slipway.platform.site') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: The settings of the backups, the way to the cluster, the results of the roles, and the commands for hints. It has no secret.
+  type: dict
+"""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
+from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
+
+
+class LookupModule(EnvironmentLookup):
+    def run(self, terms: Sequence[str], variables: Mapping[str, Any], **_: Any) -> list[dict[str, Any]]:
+        view, environment = self.value(variables, "slipway"), self.environment(variables)
+        site = {
+            "backups": view["backups"],
+            "history": str(self.value(variables, "history") or ""),
+            "state": view["store"],
+            "aws": view["aws"],
+            "services_namespace": environment.settings.slipway_namespace,
+            "store_namespace": view["namespaces"]["store"],
+            "results": {f"{role}_result": result for role, result in environment.results.by_role.items()},
+            "commands": {name: started().command(name) for name in ("restore", "clone", "delete", "rollback")},
+        }
+        return [site]

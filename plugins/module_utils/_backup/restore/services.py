@@ -1,0 +1,73 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stop services while their data is replaced, and start them again."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._door.labels import MANAGED, NAME
+from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import wait
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
+
+_DEPLOYMENT, _CRON_JOB, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["", "v1", "Pod"]
+_OURS = f"{MANAGED}=slipway"
+_SECONDS, _POLL_SECONDS = 300.0, 0.5
+
+
+@dataclass(frozen=True)
+class Services:
+    """Workloads are named ``<kind>/<name>``, and have their number of pods; a CronJob has 1."""
+
+    client: Client
+    namespace: str
+    progress: Progress
+
+    def running(self, names: Collection[str]) -> dict[str, int]:
+        """Return the workloads of these services, without those that somebody has stopped."""
+        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self.client.find(_DEPLOYMENT, self.namespace, _selector(names))}
+        found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self.client.find(_CRON_JOB, self.namespace, _selector(names))}
+        return {workload: pods for workload, pods in found.items() if pods}
+
+    def stop(self, names: Collection[str], workloads: Mapping[str, int]) -> None:
+        """Return when no pod of these services runs. An autoscaler leaves a workload without pods alone."""
+        self._scale(dict.fromkeys(workloads, 0))
+        until = self.client.clock() + _SECONDS
+        self.progress(Passing(f"Stopping {', '.join(names)}"))
+        while pods := self.client.find(_POD, self.namespace, _selector(names), "status.phase!=Succeeded,status.phase!=Failed"):
+            if self.client.clock() > until:
+                raise NotReady(f"the pods {', '.join(map(_name, pods))} still use the data: wait for their end, or delete them, and repeat this command")
+            self.client.sleep(_POLL_SECONDS)
+
+    def start(self, workloads: Mapping[str, int]) -> None:
+        self._scale(workloads)
+
+    def wait(self, workloads: Collection[str]) -> None:
+        """Raise ``NotReady`` with the cause if a workload does not start."""
+        found = [each for each in self.client.find(_DEPLOYMENT, self.namespace, _OURS) if f"Deployment/{_name(each)}" in workloads]
+        targets = [wait.Target(Key(_DEPLOYMENT.group, _DEPLOYMENT.kind, self.namespace, _name(each)), _DEPLOYMENT, each) for each in found]
+        self.client.until = self.client.clock() + _SECONDS
+        try:
+            wait.until_ready(self.client, targets, _OURS, self.progress)
+        finally:
+            self.client.until = None
+
+    def _scale(self, workloads: Mapping[str, int]) -> None:
+        for workload, pods in workloads.items():
+            kind, name = workload.split("/")
+            if kind == _CRON_JOB.kind and self.client.get(_CRON_JOB, self.namespace, name):
+                self.client.merge(_CRON_JOB, self.namespace, name, {"spec": {"suspend": None if pods else True}})
+            elif kind == _DEPLOYMENT.kind and self.client.get(_DEPLOYMENT, self.namespace, name):
+                self.client.merge(_DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
+
+
+def _selector(names: Collection[str]) -> str:
+    return f"{_OURS},{NAME} in ({','.join(names)})"
+
+
+def _name(found: Object) -> str:
+    return str(found["metadata"]["name"])

@@ -1,0 +1,42 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Code: plugins/module_utils/_backup/restore/task.py
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: backup_info
+short_description: List the points in the store
+version_added: 0.1.0
+author: Slipway maintainers (@slipway)
+description:
+  - Shows for each part the moments and points to which it can return, and the old data that restores have kept.
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller]
+attributes:
+  check_mode:
+    description: Only reads.
+    support: full
+  diff_mode:
+    description: Data is never shown.
+    support: none
+"""
+
+EXAMPLES = r"""
+- name: List the points in the store
+  slipway.platform.backup_info:
+    site: "{{ lookup('slipway.platform.site') }}"
+    service: hello
+"""
+
+RETURN = r"""
+parts:
+  description: Each part with its C(name), its C(points), and as C(span) the first and last moment of its archived log, if it has one.
+  returned: success
+  type: list
+  elements: dict
+lines:
+  description: The same as tables.
+  returned: success
+  type: list
+  elements: str
+"""

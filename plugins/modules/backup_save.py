@@ -1,0 +1,52 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Code: plugins/module_utils/_backup/restore/task.py
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: backup_save
+short_description: Save data now, as a point with a name
+version_added: 0.1.0
+author: Slipway maintainers (@slipway)
+description:
+  - Saves each part, and ends when the point is in the store. If a kind of part fails, the others are still saved.
+options:
+  point:
+    description: Name of the point; small letters, digits and hyphens. By default, it is made from the time.
+    type: str
+    default: ""
+  release:
+    description:
+      - The manifests of a release that is about to begin. The module then saves only the parts that a pending migration can reach, and names the point itself.
+      - Without a pending migration, it does nothing.
+    type: list
+    elements: dict
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller]
+attributes:
+  check_mode:
+    description: Chooses the parts, and saves nothing.
+    support: full
+  diff_mode:
+    description: Data is never shown.
+    support: none
+"""
+
+EXAMPLES = r"""
+- name: Save data now, as a point with a name
+  slipway.platform.backup_save:
+    site: "{{ lookup('slipway.platform.site') }}"
+    point: before-import
+"""
+
+RETURN = r"""
+points:
+  description: The point of each part, with C(part), C(at), C(name) and C(size).
+  returned: success
+  type: list
+  elements: dict
+way_back:
+  description: With O(release), the commands that return to the point.
+  returned: success
+  type: str
+"""
