@@ -95,6 +95,39 @@ def _load(place: Place, line: Line) -> int:
     _play(place, "load", line.options | {"service": service, "file": file, "confirm": place.ask(f"replace the data of {service or 'the service'} with a dump")})
 
 
+def _backup(place: Place, line: Line) -> int:
+    _play(place, "backup", _with_key(line) | {"service": line.service, "list": "true" if line.verb == "backups" else ""})
+
+
+def _restore(place: Place, line: Line) -> int:
+    options = _with_key(line)
+    whole = options.pop("all", "")
+    if whole and (line.service or "resource" in options):
+        raise InvalidInput("--all rebuilds the whole environment: leave it out, or name no service and no resource")
+    if not whole and "to" not in options:
+        raise InvalidInput(f"restore needs --to MOMENT, such as 15m or latest; to list the points: ./slipway {line.environment} backups. A dump needs the verb load")
+    _check_terminal(line)
+    _play(place, "restore", options | {"service": "" if whole else place.service(line.service)})
+
+
+def _clone(place: Place, line: Line) -> int:
+    if "from" not in line.options:
+        raise InvalidInput(f"clone replaces the data of {line.environment}; name its source with --from ENVIRONMENT")
+    _check_terminal(line)
+    _play(place, "clone", line.options | {"service": line.service})
+
+
+def _with_key(line: Line) -> dict[str, str]:
+    """Return the options for a playbook, which runs in the project's folder."""
+    return line.options | ({"key": str(Path(line.options["key"]).expanduser().absolute())} if "key" in line.options else {})
+
+
+def _check_terminal(line: Line) -> None:
+    """The playbook asks when it has shown the loss, which may take long. Fail now if nobody could answer then."""
+    if "confirm" not in line.options and not os.isatty(0):
+        raise InvalidInput(f"{line.verb} asks first, and there is no terminal: add --confirm {line.environment}")
+
+
 def _secret(place: Place, line: Line) -> int:
     usage = f"write ./slipway {line.environment} secret set [SERVICE] NAME; the value comes from a prompt, --file or standard input, never from an argument"
     if line.words[:1] != ["set"] and line.words:
@@ -245,6 +278,10 @@ _VERBS: Mapping[str, Callable[[Place, Line], int]] = {
     "psql": _psql,
     "dump": _dump,
     "load": _load,
+    "backup": _backup,
+    "backups": _backup,
+    "restore": _restore,
+    "clone": _clone,
     "secret": _secret,
     "open": _open,
     "kubectl": _kubectl,

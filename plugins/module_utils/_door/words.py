@@ -52,6 +52,19 @@ _LOGS = {
 _STATUS = {"strict": Option("", "fail unless all services are healthy and run the intended version"), "parts": Option("", "list the parts of each role")}
 _DUMP = {"file": Option("FILE", "write this file instead of standard output"), "format": Option("FORMAT", "custom or plain"), **_RESOURCE}
 _FILE = {"file": Option("FILE", "read this file instead of standard input")}
+_PART = {"resource": Option("NAME", "only this resource of score.yaml")}
+_ASKED = {"confirm": Option("ENVIRONMENT", "the answer, where nobody can be asked")}
+_STORE = {"key": Option("FILE", "your private key for the backups"), "history": Option("NAME", "read an earlier history of the backups")}
+_BACKUP = {"point": Option("NAME", "name of the point; by default from the time"), **_PART}
+_RESTORE = {
+    "to": Option("MOMENT", "a time with its zone, an age such as 15m, a point, a kept copy, or latest"),
+    "all": Option("", "rebuild the whole environment instead of one service"),
+    "damaged": Option("", "accept a copy in which the check finds damage"),
+    **_PART,
+    **_STORE,
+    **_ASKED,
+}
+_CLONE = {"from": Option("ENVIRONMENT", "the environment whose data is copied"), **_PART, **_ASKED}
 
 VERBS: Mapping[str, Verb] = {
     "status": Verb("", "show the version and health of each service", _STATUS, ["status"], most=0),
@@ -62,6 +75,10 @@ VERBS: Mapping[str, Verb] = {
     "psql": Verb("[SERVICE] [ARGUMENT...]", "open psql as the service's role", _RESOURCE | _CONFIRM, ["psql hello -c 'select 1'"], rest=True, foreign=True),
     "dump": Verb("[SERVICE]", "write a dump of the service's database", _DUMP, ["dump hello --file hello.dump"]),
     "load": Verb("[SERVICE]", "replace the service's data with a dump", _FILE | _RESOURCE | _CONFIRM, ["load hello --file old.dump", "load hello < old.sql"]),
+    "backup": Verb("[SERVICE]", "save the data of a service now, or of all", _BACKUP, ["backup --point before-import"]),
+    "backups": Verb("[SERVICE]", "list the points to which data can return", _PART | _STORE, ["backups hello"]),
+    "restore": Verb("[SERVICE]", "return the service's data to a moment", _RESTORE, ["restore hello --to 15m", "restore hello --to 2026-12-01T10:00Z"]),
+    "clone": Verb("[SERVICE]", "replace the data with that of another environment", _CLONE, ["clone hello --from prod"]),
     "secret": Verb("set [SERVICE] NAME", "set a secret from a prompt, a file or standard input", _FILE | _CONFIRM, ["secret set hello API_KEY"], most=3),
     "open": Verb("[SERVICE]", "print the address of a service, and open it in a browser", {}, ["open hello"]),
     "kubectl": Verb("ARGUMENT...", "run kubectl in the namespace of the services", _CONFIRM, ["kubectl get pods"], most=0, rest=True, foreign=True),
@@ -74,8 +91,9 @@ _ELSEWHERE = {
     "exec": "run",
     "ps": "status",
     "tail": "logs",
-    "restore": "load",
-    "backup": "dump",
+    "snapshot": "backup",
+    "rewind": "restore",
+    "fork": "clone",
 }
 """The words of other tools."""
 _HELP = ("--help", "-h", "help")
