@@ -96,7 +96,7 @@ def _load(place: Place, line: Line) -> int:
 
 
 def _backup(place: Place, line: Line) -> int:
-    _play(place, "backup", _with_key(line) | {"service": line.service, "list": "true" if line.verb == "backups" else ""})
+    _play(place, "backup", _with_key(line) | {"service": line.service, "list": "true" if line.verb == "points" else ""})
 
 
 def _restore(place: Place, line: Line) -> int:
@@ -105,7 +105,9 @@ def _restore(place: Place, line: Line) -> int:
     if whole and (line.service or "resource" in options):
         raise InvalidInput("--all rebuilds the whole environment: leave it out, or name no service and no resource")
     if not whole and "to" not in options:
-        raise InvalidInput(f"restore needs --to MOMENT, such as 15m or latest; to list the points: ./slipway {line.environment} backups. A dump needs the verb load")
+        raise InvalidInput(
+            f"restore needs --to MOMENT, such as 15m or latest; to list the points: ./slipway {line.environment} points. A dump needs the verb load"
+        )
     _check_terminal(line)
     _play(place, "restore", options | {"service": "" if whole else place.service(line.service)})
 
@@ -279,7 +281,7 @@ _VERBS: Mapping[str, Callable[[Place, Line], int]] = {
     "dump": _dump,
     "load": _load,
     "backup": _backup,
-    "backups": _backup,
+    "points": _backup,
     "restore": _restore,
     "clone": _clone,
     "secret": _secret,

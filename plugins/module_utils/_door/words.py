@@ -76,7 +76,7 @@ VERBS: Mapping[str, Verb] = {
     "dump": Verb("[SERVICE]", "write a dump of the service's database", _DUMP, ["dump hello --file hello.dump"]),
     "load": Verb("[SERVICE]", "replace the service's data with a dump", _FILE | _RESOURCE | _CONFIRM, ["load hello --file old.dump", "load hello < old.sql"]),
     "backup": Verb("[SERVICE]", "save the data of a service now, or of all", _BACKUP, ["backup --point before-import"]),
-    "backups": Verb("[SERVICE]", "list the points to which data can return", _PART | _STORE, ["backups hello"]),
+    "points": Verb("[SERVICE]", "list the points to which data can return", _PART | _STORE, ["points hello"]),
     "restore": Verb("[SERVICE]", "return the service's data to a moment", _RESTORE, ["restore hello --to 15m", "restore hello --to 2026-12-01T10:00Z"]),
     "clone": Verb("[SERVICE]", "replace the data with that of another environment", _CLONE, ["clone hello --from prod"]),
     "secret": Verb("set [SERVICE] NAME", "set a secret from a prompt, a file or standard input", _FILE | _CONFIRM, ["secret set hello API_KEY"], most=3),

@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._door.labels impo
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
 
 _DEPLOYMENT, _CRON_JOB, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["", "v1", "Pod"]
@@ -29,8 +29,8 @@ class Services:
 
     def running(self, names: Collection[str]) -> dict[str, int]:
         """Return the workloads of these services, without those that somebody has stopped."""
-        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self.client.find(_DEPLOYMENT, self.namespace, _selector(names))}
-        found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self.client.find(_CRON_JOB, self.namespace, _selector(names))}
+        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self._of(names, _DEPLOYMENT)}
+        found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self._of(names, _CRON_JOB)}
         return {workload: pods for workload, pods in found.items() if pods}
 
     def stop(self, names: Collection[str], workloads: Mapping[str, int]) -> None:
@@ -38,7 +38,7 @@ class Services:
         self._scale(dict.fromkeys(workloads, 0))
         until = self.client.clock() + _SECONDS
         self.progress(Passing(f"Stopping {', '.join(names)}"))
-        while pods := self.client.find(_POD, self.namespace, _selector(names), "status.phase!=Succeeded,status.phase!=Failed"):
+        while pods := self._of(names, _POD, "status.phase!=Succeeded,status.phase!=Failed"):
             if self.client.clock() > until:
                 raise NotReady(f"the pods {', '.join(map(_name, pods))} still use the data: wait for their end, or delete them, and repeat this command")
             self.client.sleep(_POLL_SECONDS)
@@ -56,6 +56,9 @@ class Services:
         finally:
             self.client.until = None
 
+    def _of(self, names: Collection[str], kind: Kind, fields: str = "") -> list[Object]:
+        return [each for name in names for each in self.client.find(kind, self.namespace, f"{_OURS},{NAME}={name}", fields)]
+
     def _scale(self, workloads: Mapping[str, int]) -> None:
         for workload, pods in workloads.items():
             kind, name = workload.split("/")
@@ -63,10 +66,6 @@ class Services:
                 self.client.merge(_CRON_JOB, self.namespace, name, {"spec": {"suspend": None if pods else True}})
             elif kind == _DEPLOYMENT.kind and self.client.get(_DEPLOYMENT, self.namespace, name):
                 self.client.merge(_DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
-
-
-def _selector(names: Collection[str]) -> str:
-    return f"{_OURS},{NAME} in ({','.join(names)})"
 
 
 def _name(found: Object) -> str:
