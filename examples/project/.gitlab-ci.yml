@@ -1,6 +1,6 @@
 ---
 # A merge to the default branch goes to dev, the tag v1.4.0-rc.1 to stage, and the tag v1.4.0 to prod. "New pipeline" offers rollbacks.
-# All steps are in scripts/deliver. Create a schedule for the default branch, and choose runners: https://example.org/slipway/platform/docs/pipelines.md
+# All steps are in scripts/deliver. Create two schedules for the default branch, and choose runners: https://example.org/slipway/platform/docs/pipelines.md
 stages: [deliver]
 
 variables:
@@ -56,8 +56,18 @@ prod:
 schedule:
   extends: .each_environment
   rules:
-    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $TASK != "drill"
   script: scripts/deliver "$ENVIRONMENT" schedule
+
+# Create a daily schedule with the variable TASK=drill. List the environments that have backups. This job names no environment either.
+drill:
+  extends: .deliver
+  parallel:
+    matrix:
+      - ENVIRONMENT: [prod]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $TASK == "drill"
+  script: scripts/deliver "$ENVIRONMENT" drill
 
 rollback:
   extends: .each_environment

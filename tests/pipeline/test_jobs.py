@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 from support.pipeline import Pipeline, actionlint, gitlab_ci_local
 
 
@@ -62,6 +63,18 @@ def test_a_schedule_looks_after_every_environment_and_builds_nothing(pipeline: P
     assert set(environments(pipeline)) == {f"{name} -i {each}" for name in ("waiting", "rollout", "certificates") for each in ("dev", "stage", "prod")}
     push(pipeline, source="schedule", tag="v1.4.0-rc.1")
     assert environments(pipeline) == []
+
+
+def test_the_schedule_of_the_drill_runs_nothing_else(pipeline: Pipeline) -> None:
+    assert push(pipeline, "--variable", "TASK=drill", source="schedule").returncode == 0
+    assert environments(pipeline) == ["drill -i prod"]
+
+
+def test_each_schedule_of_github_starts_one_job(pipeline: Pipeline) -> None:
+    workflow = yaml.safe_load((pipeline.repository / ".github/workflows/deliver.yml").read_text())
+    _, nightly = (each["cron"] for each in workflow[True]["schedule"])  # YAML reads the key `on` as true
+    assert workflow["jobs"]["drill"]["if"].endswith(f"github.event.schedule == '{nightly}'")
+    assert workflow["jobs"]["schedule"]["if"].endswith(f"github.event.schedule != '{nightly}'")
 
 
 def test_a_rollback_waits_until_somebody_starts_it(pipeline: Pipeline) -> None:

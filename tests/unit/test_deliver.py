@@ -109,6 +109,12 @@ def test_a_rollback_takes_the_lease_over(pipeline: Pipeline, given: str, revisio
     assert call.endswith(f"rollback -i prod -e slipway_state_dir=kept/prod -e revision={revision} -e take_over=true -e requester=ada")
 
 
+@pytest.mark.parametrize(("environment", "end"), [("prod", 0), ("prod", 2), ("dev", 0)])
+def test_a_drill_ends_its_job_with_its_own_status(pipeline: Pipeline, environment: str, end: int) -> None:
+    assert pipeline.run(DELIVER, environment, "drill", ends=(end,)).returncode == end
+    assert pipeline.calls("ansible-playbook") == [f"ansible-playbook slipway.platform.drill -i {environment} -e slipway_state_dir=kept/{environment}"]
+
+
 # --- The schedule
 
 

@@ -8,6 +8,7 @@ on:
     tags: ["v[0-9]+.[0-9]+.[0-9]+", "v[0-9]+.[0-9]+.[0-9]+-rc.[0-9]+"]
   schedule:
     - cron: 7,22,37,52 * * * * # GitHub delays or drops runs at the full hour
+    - cron: 13 3 * * * # the drill; two jobs below know it by this text
   workflow_dispatch:
     inputs:
       environment: {description: Environment to roll back, type: choice, options: [dev, stage, prod], required: true}
@@ -56,7 +57,7 @@ jobs:
 
   # This job names no environment, since prod's reviewers would have to approve every run. It only resumes what the jobs above began.
   schedule:
-    if: github.event_name == 'schedule'
+    if: github.event_name == 'schedule' && github.event.schedule != '13 3 * * *'
     runs-on: ${{ vars.SLIPWAY_RUNNER || 'ubuntu-24.04' }}
     strategy:
       fail-fast: false
@@ -65,6 +66,20 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
       - run: scripts/deliver "$ENVIRONMENT" schedule
+        env:
+          ENVIRONMENT: ${{ matrix.environment }}
+
+  # List the environments that have backups. This job names no environment either.
+  drill:
+    if: github.event_name == 'schedule' && github.event.schedule == '13 3 * * *'
+    runs-on: ${{ vars.SLIPWAY_RUNNER || 'ubuntu-24.04' }}
+    strategy:
+      fail-fast: false
+      matrix: {environment: [prod]}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {fetch-depth: 0, persist-credentials: false}
+      - run: scripts/deliver "$ENVIRONMENT" drill
         env:
           ENVIRONMENT: ${{ matrix.environment }}
 
