@@ -47,6 +47,11 @@ options:
       - Playbooks find them in C(slipway.owned.metrics).
     type: dict
     default: {}
+  backups:
+    description: The value C(slipway.backups) of playbooks. Unless it is empty, there are alerts on backups and drills, with the limits of its objectives.
+    type: dict
+    default: {}
+    version_added: 0.1.0
   kubeconfig:
     description:
       - Kubeconfig of the cluster, to read its C(ServiceMonitor) and C(PodMonitor) objects if it has these kinds. They become targets, too; new ones at the next

@@ -34,7 +34,7 @@ VARIABLE: dict[str, Any] = {
         "keep": {"type": "str", "default": "35d"},
         "objectives": {
             "type": "dict",
-            "options": {name: {"type": "str", "default": text} for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"))},
+            "options": {name: {"type": "str", "default": text} for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"), ("drill", "7d"))},
         },
         "standby": {"type": "dict", "options": _texts("region")},
     },
@@ -88,11 +88,12 @@ class Bucket:
 
 @dataclass(frozen=True)
 class Objectives:
-    """The most data to lose of PostgreSQL (``rpo``) and of all else (``files_rpo``), and the longest time for a restore."""
+    """The most data to lose of PostgreSQL (``rpo``) and of all else (``files_rpo``), the longest time for a restore, and between two drills."""
 
     rpo: timedelta
     files_rpo: timedelta
     rto: timedelta
+    drill: timedelta = timedelta(days=7)
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._score.network import METRICS_PORT
@@ -59,6 +60,7 @@ class Scene:
     hostnames: tuple[str, ...] = ()
     """Host names to probe at ``gateway``, an address inside the cluster."""
     gateway: str = ""
+    backups: Objectives | None = None
 
 
 def scene(params: Mapping[str, Any]) -> Scene:
@@ -78,6 +80,7 @@ def scene(params: Mapping[str, Any]) -> Scene:
         sample_limit=params["sample_limit"],
         hostnames=tuple(params["hostnames"]),
         gateway=params["gateway_address"],
+        backups=Given.of(params["backups"]).settings.objectives if params.get("backups") else None,
     )
 
 

@@ -31,6 +31,7 @@ OPTIONS: dict[str, Any] = {
     "namespace": {"type": "str", "required": True},
     "services": {"type": "dict", "default": {}},
     "metrics": {"type": "dict", "default": {}},
+    "backups": {"type": "dict", "default": {}},
     "kubeconfig": {"type": "path"},
     "hostnames": {"type": "list", "elements": "str", "default": []},
     "gateway_address": {"type": "str", "default": ""},

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._limits import OBSERVABILITY, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._observability import alerts, expression, objectives
+from ansible_collections.slipway.platform.plugins.module_utils._observability import alerts, backups, expression, objectives
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Scene
 from ansible_collections.slipway.platform.plugins.module_utils._observability.scrape import Target
 from ansible_collections.slipway.platform.plugins.module_utils._yaml import read_one
@@ -31,6 +31,7 @@ def files(scene: Scene, targets: Iterable[Target], own: Mapping[str, Config]) ->
         "platform.rules.yml": {"groups": alerts.groups(target for target in targets if target.stage == "provision")},
         CERTIFICATES.name: _certificates(),
         **({"objectives.rules.yml": {"groups": groups}} if groups else {}),
+        **({"backups.rules.yml": {"groups": [backups.group(scene.backups)]}} if scene.backups else {}),
         **own,
     }
     taken: set[str] = set()
@@ -39,7 +40,11 @@ def files(scene: Scene, targets: Iterable[Target], own: Mapping[str, Config]) ->
 
 def is_read(metric: str) -> bool:
     """Whether alerts of the platform depend on a metric. Rollouts read those of the gateway, and vmalert restores its alerts from its own."""
-    return metric in (*objectives.RECORDED, "ALERTS", "ALERTS_FOR_STATE") or metric.startswith(("traefik_router_", "traefik_service_")) or metric in _metrics()
+    return (
+        metric in (*objectives.RECORDED, "ALERTS", "ALERTS_FOR_STATE")
+        or metric.startswith(("traefik_router_", "traefik_service_", *backups.FIGURES))
+        or metric in _metrics()
+    )
 
 
 @functools.cache

@@ -6,6 +6,7 @@ observability_environment: ""
 observability_services: {}
 observability_services_namespace: ""
 observability_metrics: {}
+observability_backups: {}
 observability_receivers: []
 observability_gateway: {}
 observability_hostname: ""

@@ -67,6 +67,11 @@ argument_specs:
         description: Metrics of other roles, by role. Each role returns them as C(metrics) in its result, as a list of namespace, service and port.
         type: dict
         default: {}
+      observability_backups:
+        description: The value C(slipway.backups) of playbooks. Unless it is empty, there are alerts on backups and drills.
+        type: dict
+        default: {}
+        version_added: 0.1.0
       observability_receivers:
         description: Receivers of alerts, as the module observability_config takes them. Without any, alerts are only shown on the pages.
         type: list

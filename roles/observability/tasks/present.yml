@@ -13,6 +13,7 @@
     services: "{{ observability_services }}"
     namespace: "{{ observability_services_namespace }}"
     metrics: "{{ observability_metrics }}"
+    backups: "{{ observability_backups }}"
     kubeconfig: "{{ observability_kubeconfig }}"
     hostnames: "{{ observability_gateway.hostnames if __observability_probing else [] }}"
     gateway_address: "{{ observability_gateway.internal_address | default('') }}"

@@ -66,10 +66,18 @@ def named(name: str, spec: dict[str, Any], status: dict[str, Any], **metadata: A
     return {"metadata": {"name": name, "namespace": "store", "resourceVersion": "1", "generation": 3, **metadata}, "spec": spec, "status": status}
 
 
+BACKUP = {"app.kubernetes.io/name": "backup", "slipway.platform/part": "uploads"}
+
+
+def saved(name: str, message: str) -> dict[str, Any]:
+    ended = {"name": "backup", "state": {"terminated": {"reason": "Completed", "message": message}}}
+    return named(name, {"containers": []}, {"phase": "Succeeded", "containerStatuses": [ended]}, labels=BACKUP)
+
+
 CONDITION = {"type": "Progressing", "status": "False", "reason": "ProgressDeadlineExceeded"}
 WORKLOAD: dict[str, Any] = {"selector": {}, "template": {"spec": {"containers": []}}}
 OBJECTS: dict[str, list[dict[str, Any]]] = {
-    "/api/v1/pods": [POD, UNSCHEDULABLE],
+    "/api/v1/pods": [POD, UNSCHEDULABLE, saved("a", '{"bytes": 4, "previous_bytes": 9, "entries": 1}'), saved("b", "no JSON")],
     "/api/v1/nodes": [
         named("n1", {"unschedulable": True}, {"conditions": [{"type": "Ready", "status": "Unknown"}], "allocatable": {"cpu": "2", "pods": "110"}}, namespace="")
     ],
@@ -85,12 +93,20 @@ OBJECTS: dict[str, list[dict[str, Any]]] = {
     "/apis/batch/v1/cronjobs": [
         named("tidy", {"schedule": "0 3 * * *", "timeZone": "Europe/Berlin"}, {"lastScheduleTime": "2027-01-01T02:00:00Z"}),
         named("changed", {"schedule": "@daily"}, {"lastScheduleTime": "2026-01-01T00:00:00Z"}, managedFields=[{"time": "2027-01-01T12:00:00Z"}]),
+        named("paused", {"schedule": "@hourly", "suspend": True}, {"lastSuccessfulTime": "2027-01-01T00:01:00Z"}, labels=BACKUP),
+        named("new", {"schedule": "@daily"}, {}, labels=BACKUP | {"slipway.platform/part": "new"}, creationTimestamp="2027-01-01T12:00:00Z"),
     ],
     "/apis/autoscaling/v2/horizontalpodautoscalers": [
         named("web", {"maxReplicas": 5, "scaleTargetRef": {"kind": "Deployment", "name": "web"}}, {"currentReplicas": 5, "desiredReplicas": 5})
     ],
 }
 EXPECTED = """
+slipway_backup_size_bytes{namespace="store",part="uploads",pod="a"} 4
+slipway_backup_previous_size_bytes{namespace="store",part="uploads",pod="a"} 9
+slipway_backup_saved_timestamp_seconds{namespace="store",part="uploads"} 1798761660
+slipway_backup_due_timestamp_seconds{namespace="store",part="uploads"} 1798768800
+slipway_backup_saved_timestamp_seconds{namespace="store",part="new"} 0
+slipway_backup_due_timestamp_seconds{namespace="store",part="new"} 1798934400
 kube_pod_owner{namespace="store",pod="web-1",uid="u1",owner_kind="ReplicaSet",owner_name="web-5c",owner_is_controller="true"} 1
 kube_pod_owner{namespace="store",pod="late",uid="u2",owner_kind="<none>",owner_name="<none>",owner_is_controller="<none>"} 1
 kube_pod_status_phase{namespace="store",pod="web-1",uid="u1",phase="Running"} 1

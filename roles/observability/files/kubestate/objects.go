@@ -12,6 +12,7 @@ type metadata struct {
 	Name, Namespace, UID string
 	Generation           int64
 	OwnerReferences      []owner
+	Labels               backupLabels
 }
 
 type owner struct {
@@ -44,7 +45,7 @@ type containerStatus struct {
 	Name, Image, ImageID, ContainerID string
 	RestartCount                      int32
 	Ready                             bool
-	State, LastState                  struct{ Running, Waiting, Terminated *struct{ Reason string } }
+	State, LastState                  struct{ Running, Waiting, Terminated *struct{ Reason, Message string } }
 }
 
 type node struct {
@@ -131,6 +132,7 @@ type cronJob struct {
 	Metadata struct {
 		Name, Namespace   string
 		CreationTimestamp time.Time
+		Labels            backupLabels
 		ManagedFields     []struct {
 			Subresource string
 			Time        time.Time

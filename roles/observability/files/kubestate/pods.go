@@ -37,6 +37,7 @@ func describePod(to page, pod *pod) {
 	}
 	describeContainers(to, "kube_pod_container", of, pod.Status.ContainerStatuses)
 	describeContainers(to, "kube_pod_init_container", of, pod.Status.InitContainerStatuses)
+	describeBackupPod(to, pod)
 }
 
 func describeContainers(to page, prefix string, of labels, containers []containerStatus) {

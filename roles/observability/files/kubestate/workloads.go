@@ -84,10 +84,11 @@ func describeCronJob(to page, one *cronJob) {
 		}
 	}
 	schedule, err := cron.ParseStandard("TZ=" + cmp.Or(one.Spec.TimeZone, "UTC") + " " + one.Spec.Schedule)
-	if err != nil || one.Spec.Suspend {
+	if err != nil {
 		return
 	}
-	if next := schedule.Next(slices.MaxFunc(seen, time.Time.Compare)); !next.IsZero() {
+	describeBackupJob(to, one, schedule)
+	if next := schedule.Next(slices.MaxFunc(seen, time.Time.Compare)); !next.IsZero() && !one.Spec.Suspend {
 		to.add("kube_cronjob_next_schedule_time", of, float64(next.Unix()))
 	}
 }

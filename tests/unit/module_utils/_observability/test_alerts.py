@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -62,3 +63,7 @@ def test_kubestate_has_the_metrics_that_rules_and_dashboards_ask_for() -> None:
     source = "".join(path.read_text() for path in (CHECKOUT / "roles/observability/files/kubestate").glob("*.go"))
     containers = {prefix + suffix for prefix in re.findall(r'describeContainers\(to, "(\w+)"', source) for suffix in re.findall(r'prefix\+"(\w+)"', source)}
     assert asked <= containers | set(re.findall(r'"(kube_\w+)"', source))
+
+
+def test_only_an_environment_with_backups_has_their_alerts() -> None:
+    assert rules.files(scene(), [], {}).keys() - rules.files(replace(scene(), backups=None), [], {}).keys() == {"backups.rules.yml"}

@@ -126,6 +126,39 @@ def due(**seconds: int) -> Series:
     return {f'kube_cronjob_{name}_time{{namespace="store",cronjob="tidy"}}': f"{START + value}x30" for name, value in seconds.items()}
 
 
+MIB, DAY = 1 << 20, 86400
+FRESH = f"{START - 12}+60x70"
+"""The archived heartbeat of a healthy server."""
+
+
+def archive(**figures: object) -> Series:
+    """The figures of a PostgreSQL server with backups. Without arguments, all is well."""
+    of = '{job="postgres",namespace="postgres"}'
+    well = {"archived_timestamp_seconds": FRESH, "saved_timestamp_seconds": START - DAY, "size_bytes": 900 * MIB, "free_bytes": 2000 * MIB}
+    found = {**well, **dict.fromkeys(("waiting_bytes", "damaged", "failed"), 0), **figures}
+    return {f"pg_up{of}": "1x70"} | {f"slipway_backup_{name}{of}": f"{value}x70" if isinstance(value, int) else str(value) for name, value in found.items()}
+
+
+def away(mib: int, free: int = 2000) -> Series:
+    """The store is away from the start, and the log grows by this much each minute."""
+    return archive(archived_timestamp_seconds=START, waiting_bytes=f"0+{mib * MIB}x70", free_bytes=f"{free * MIB}-{mib * MIB}x70")
+
+
+def saves(saved: int, due: int) -> Series:
+    of = '{namespace="store",part="uploads"}'
+    return {f"slipway_backup_saved_timestamp_seconds{of}": f"{saved}x70", f"slipway_backup_due_timestamp_seconds{of}": f"{due}x70"}
+
+
+def sizes(before: int, now: int) -> Series:
+    """The pod of a job, which the next run replaces after a few minutes."""
+    of = '{namespace="store",part="uploads",pod="a"}'
+    return {f"slipway_backup_previous_size_bytes{of}": f"{before}x2", f"slipway_backup_size_bytes{of}": f"{now}x2"}
+
+
+def drilled(days: int, passed: int = 1, minutes: int = 9) -> Series:
+    return {"slipway_drill_timestamp_seconds": f"{START - days * DAY}x{minutes}", "slipway_drill_passed": f"{passed}x{minutes}"}
+
+
 UP = {f'up{{job="{job}",namespace="{job}",instance="a:{port}"}}': "1x30" for job, port in (("ingress", 8082), ("postgres", 9187))}
 
 CASES = (
@@ -182,6 +215,26 @@ CASES = (
     Case("PostgresDown", 4, {'pg_up{namespace="postgres"}': "0x30"}, {'pg_up{namespace="postgres"}': "1x30"}),
     Case("PostgresDown", 4, {}, {'pg_up{namespace="postgres"}': "1x30"}),
     Case("PostgresConnections", 7, connections(90), connections(50)),
+    Case("BackupLogBehind", 4, archive(archived_timestamp_seconds=START), archive()),
+    # An empty server in the place of the old one archives nothing.
+    Case("BackupLogBehind", 4, archive(archived_timestamp_seconds=0), archive(archived_timestamp_seconds=f"0 {START + 48}+60x9")),
+    # Segments of 16 MiB fill the volume in 21 minutes. A bulk load that is archived in time is no reason.
+    Case("BackupLogFillsVolume", 6, away(96), away(96) | {name: FRESH for name in archive() if "archived" in name}),
+    # Segments of 1 MiB need more than five hours: the alert comes four hours before the end.
+    Case("BackupLogFillsVolume", 60, away(6, free=1700), away(6, free=20000)),
+    Case("BackupTooOld", 7, archive(saved_timestamp_seconds=START - 3 * DAY), archive()),
+    Case("BackupTooOld", 7, saves(START - 9000, START - 1800), saves(START - 7200, START), {"part": "uploads"}),
+    Case("BackupMissing", 62, archive(saved_timestamp_seconds=0), archive(saved_timestamp_seconds=f"0x20 {START}x50")),
+    Case("BackupMissing", 62, {'pg_up{job="postgres",namespace="postgres"}': "1x70"}, archive()),
+    Case("BackupMissing", 62, saves(0, START - 1800), saves(0, START + DAY), {"part": "uploads"}),
+    Case("BackupFailed", 17, archive(failed=1), archive(failed="1x5 0x30")),
+    Case("BackupShrank", 30, archive(size_bytes=f"{900 * MIB}x5 {400 * MIB}x30"), archive(size_bytes=f"{900 * MIB}x5 {500 * MIB}x30")),
+    Case("BackupShrank", 30, sizes(900 * MIB, 400 * MIB), sizes(400 * MIB, 900 * MIB), {"part": "uploads"}),
+    Case("BackupShrank", 30, sizes(9000, 0), sizes(9000, 1000), {"part": "uploads"}),
+    Case("BackupDamagedPage", 1, archive(damaged=1), archive()),
+    Case("DrillFailed", 1, drilled(0, passed=0), drilled(0)),
+    Case("DrillOverdue", 1, drilled(8), drilled(6)),
+    Case("DrillOverdue", 1445, {}, drilled(0, minutes=1450)),
     Case("RedisDown", 4, {'redis_up{namespace="redis"}': "0x30"}, {'redis_up{namespace="redis"}': "1x30"}),
     Case("RedisMemory", 29, cache(hits=10, misses=90), cache(hits=90, misses=10)),
     Case("RedisConnections", 7, {'redis_connected_clients{pod="a"}': "9000x30"}, {'redis_connected_clients{pod="a"}': "90x30"}),
