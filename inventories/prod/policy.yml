@@ -29,6 +29,7 @@ gates:
     #   max_age: 48h
     #   severity: medium        # the highest severity allowed
     #   exceptions: []          # {id, owner, reason, expires}
+  restored: {by: [prod], max_age: 7d}   # a drill has restored the data of prod; add rpo, files_rpo or rto to limit what it measured
   approvals: {quorum: 2, from: [alice, bob, carol], valid: 72h}
   windows:
     zone: Europe/Berlin

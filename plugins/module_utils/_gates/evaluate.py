@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._gates import (
     attestations,
     bypass,
     rejected,
+    restored,
     signatures,
     soak,
     stop,
@@ -97,6 +98,8 @@ def _configured(policy: Policy, candidate: Candidate, facts: Facts, now: datetim
         verdicts.append(attestations.gate(policy.attestations, *given))
     if policy.signatures:
         verdicts.append(signatures.gate(policy.signatures, *given))
+    if policy.restored:
+        verdicts.append(restored.gate(policy.restored, *given))
     if policy.approvals:
         verdicts.append(approvals.gate(policy.approvals, *given))
     if policy.windows:

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._gates.zones impo
 from ansible_collections.slipway.platform.plugins.module_utils._versions.calver import DEFAULT, read_format
 from ansible_collections.slipway.platform.plugins.module_utils._versions.tags import Scheme
 
-_UNITS = {"m": "minutes", "h": "hours", "d": "days", "w": "weeks"}
+_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days", "w": "weeks"}
 _DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 _OWN_TYPES = ("built", "tested", "scanned", "deployed", "verified", "promoted", "sbom", "provenance")
 UTC_NAME = "UTC"
@@ -98,7 +98,7 @@ def _names(document: Document) -> Iterator[Problem]:
     """Verify that every name has a key, and that no key has two names."""
     data, keys = document.data, document.data["keys"]
     gates = data["gates"]
-    paths: list[KeyPath] = [("gates", gate, "by") for gate in ("verified", "upstream", "signatures")]
+    paths: list[KeyPath] = [("gates", gate, "by") for gate in ("verified", "upstream", "signatures", "restored")]
     paths += [("gates", "approvals", "from"), ("bypass", "from"), ("records", "by")]
     paths += [("gates", "attestations", index, "by") for index in range(len(gates.get("attestations", [])))]
     for path in paths:

@@ -8,6 +8,7 @@ A gate is a pure function of a part of the policy, a candidate, the facts and th
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -16,8 +17,8 @@ from typing import Any, Literal, Protocol
 Outcome = Literal["allow", "deny", "defer"]
 
 # Kinds of facts and keys of ``Facts.unknown``. ``facts:<digest>`` and ``releases:<environment>`` limit a kind to one digest or environment.
-FACTS, SIGNATURES, RELEASES, TAGS = "facts", "signatures", "releases", "tags"
-KINDS = (FACTS, SIGNATURES, RELEASES, TAGS)
+FACTS, SIGNATURES, RELEASES, TAGS, DRILLS = "facts", "signatures", "releases", "tags", "drills"
+KINDS = (FACTS, SIGNATURES, RELEASES, TAGS, DRILLS)
 
 # Tolerance for a signer's clock that is ahead of ours.
 SKEW = timedelta(minutes=5)
@@ -85,6 +86,7 @@ class Facts:
     ``facts``: statements on the candidate's digest and on those of ``evaluate.digests_needed``. ``signatures``: those of the candidate's digest.
     ``releases``: by environment; an environment that is not listed runs nothing. ``tags``: every tag of the candidate's repository and its digest.
     ``unknown``: why something could not be read, by a key of ``KINDS``, which may be limited to a digest or an environment.
+    ``drills``: those of the candidate's environment, in the order of their recording. ``empty``: that environment is known to run no release.
     """
 
     facts: tuple[Fact, ...] = ()
@@ -92,6 +94,8 @@ class Facts:
     releases: Mapping[str, Release] = field(default_factory=dict)
     tags: Mapping[str, str] = field(default_factory=dict)
     unknown: Mapping[str, str] = field(default_factory=dict)
+    drills: tuple[Fact, ...] = ()
+    empty: bool = False
 
     def of(self, type_: str, digest: str, environments: Iterable[str] | None = None) -> list[Fact]:
         """Return the facts of a type about a digest, oldest first. Those of the same second keep their order."""
@@ -142,6 +146,12 @@ def span(time: timedelta) -> str:
     minutes = int(time.total_seconds()) // 60
     parts = ((minutes // 1440, "d"), (minutes // 60 % 24, "h"), (minutes % 60, "min"))
     return " ".join(f"{count} {unit}" for count, unit in parts if count) or "0 min"
+
+
+def exact(time: timedelta) -> str:
+    """Format a measured duration, rounded up to the second, so that one above a limit never reads like the limit: ``1 min 5 s``."""
+    minutes, seconds = divmod(math.ceil(time.total_seconds()), 60)
+    return " ".join(filter(None, (minutes and span(timedelta(minutes=minutes)), seconds and f"{seconds} s"))) or "0 s"
 
 
 def short(digest: str) -> str:

@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._gates.approvals 
 from ansible_collections.slipway.platform.plugins.module_utils._gates.attestations import Attestations, Exemption, Required
 from ansible_collections.slipway.platform.plugins.module_utils._gates.bypass import Bypass
 from ansible_collections.slipway.platform.plugins.module_utils._gates.rejected import Entry, Rejected
+from ansible_collections.slipway.platform.plugins.module_utils._gates.restored import MAX_AGE, MEASURES, Restored
 from ansible_collections.slipway.platform.plugins.module_utils._gates.schema import POLICY
 from ansible_collections.slipway.platform.plugins.module_utils._gates.signatures import Signatures
 from ansible_collections.slipway.platform.plugins.module_utils._gates.soak import Soak
@@ -66,6 +67,7 @@ class Policy:
     approvals: Approvals | None
     signatures: Signatures | None
     attestations: Attestations | None
+    restored: Restored | None = None
     warnings: tuple[str, ...] = ()
 
     def recorders(self, environment: str) -> frozenset[str]:
@@ -154,6 +156,7 @@ def _policy(data: Any, keys: dict[str, str], prints: dict[str, str]) -> Policy:
         approvals=_approvals(gates.get("approvals")),
         signatures=Signatures(_by(gates["signatures"], everybody), gates["signatures"].get("quorum", 1)) if "signatures" in gates else None,
         attestations=Attestations(tuple(_required(entry, everybody) for entry in gates["attestations"])) if "attestations" in gates else None,
+        restored=_restored(gates["restored"], _by(data.get("records", {}), everybody)) if "restored" in gates else None,
     )
 
 
@@ -183,6 +186,10 @@ def _windows(data: Mapping[str, Any] | None) -> Windows | None:
 
 def _approvals(data: Mapping[str, Any] | None) -> Approvals | None:
     return Approvals(data["quorum"], frozenset(data["from"]), _length(data, "valid", _VALID)) if data else None
+
+
+def _restored(data: Mapping[str, Any], recorders: frozenset[str]) -> Restored:
+    return Restored(_by(data, recorders), _length(data, "max_age", MAX_AGE), {key: meaning.duration(data[key]) for key in MEASURES if key in data})
 
 
 def _required(data: Mapping[str, Any], everybody: frozenset[str]) -> Required:

@@ -7,9 +7,11 @@ from __future__ import annotations
 from ansible_collections.slipway.platform.plugins.module_utils._document.schema import Schema, mapping, text, whole
 from ansible_collections.slipway.platform.plugins.module_utils._gates.attestations import SEVERITIES
 from ansible_collections.slipway.platform.plugins.module_utils._gates.bypass import SHUT
+from ansible_collections.slipway.platform.plugins.module_utils._gates.restored import MEASURES
 from ansible_collections.slipway.platform.plugins.module_utils._versions.tags import KINDS
 
 DURATION = text("a length of time: a whole number and m, h, d or w, for example 90m, 24h or 7d", pattern=r"^[1-9][0-9]{0,3}[mhdw]$")
+MEASURE = text("a length of time: a whole number and s, m, h, d or w, for example 15s, 5m or 1h", pattern=r"^[1-9][0-9]{0,3}[smhdw]$")
 DATE = text("a date, for example 2026-12-24", pattern=r"^[0-9]{4}-[0-9]{2}-[0-9]{2}$")
 MOMENT = text(
     "a moment with its offset from UTC, for example 2026-12-24T12:00:00Z",
@@ -47,6 +49,7 @@ _GATE_HINTS: Schema = {
     }
 }
 _VERIFIED: Schema = {"x-expected": "{} or a map of by and max_age"}
+_RESTORED: Schema = {"x-expected": f"{{}} or a map of by, max_age, {', '.join(MEASURES)}"}
 WINDOW = mapping(
     {
         "name": NAME,
@@ -86,6 +89,7 @@ GATES = mapping(
         "approvals": mapping({"quorum": whole(1, 100), "from": NAMES, "valid": DURATION}, ("quorum", "from")),
         "signatures": mapping({**_EVIDENCE, "quorum": whole(1, 100)}),
         "attestations": _list(ATTESTATION, "a list of attestations, each with its type"),
+        "restored": mapping({**_EVIDENCE, "max_age": DURATION, **dict.fromkeys(MEASURES, MEASURE)}, **_RESTORED),
         "rejected": _list(mapping({"digest": DIGEST, "reason": REASON, "by": NAME}, ("digest", "reason", "by")), "a list of digests"),
     },
     **_GATE_HINTS,

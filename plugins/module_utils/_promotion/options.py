@@ -46,7 +46,7 @@ _SERVICE: dict[str, Any] = {
     "rollback": {"type": "bool", "default": False},
 }
 _STATEMENT: dict[str, Any] = {
-    "type": {"type": "str", "required": True, "choices": [name for name in statements.FIELDS if name != "promoted"]},
+    "type": {"type": "str", "required": True, "choices": [name for name in statements.FIELDS if name not in statements.RECORDS]},
     "images": {"type": "list", "elements": "str", "required": True},
     "fields": {"type": "dict", "required": True},
 }
@@ -133,6 +133,12 @@ PROMOTION_IMAGES: dict[str, Any] = {
     "released": {"type": "dict", "default": {}},
     **_KEYS,
 }
+BACKUP_RECORD: dict[str, Any] = {
+    "outcome": {"type": "dict", "required": True},
+    "path": {"type": "path"},
+    "store": documents.OPTION,
+    "signer": {**SIGNER, "required": False},
+}
 PROMOTION_STATUS: dict[str, Any] = {
     "environments": {
         "type": "list",
@@ -202,7 +208,9 @@ def plan_request(params: Mapping[str, Any], carry: prepare.Carry, entries: Seque
     request = prepare.Request(params["environment"], policy_file, services, requester, sources, manifests, saved, begun, carry, records, params["rolling_out"])
     tags = [tag for one in services for tag in one.tags]
     kept = waiting.find(entries, {one.name: one.source for one in services}, tags, any(one.rollback for one in services))
-    return replace(request, provisions=_provisions(params), kept=kept, commit=params["commit"], resume=params["resume"])
+    return replace(
+        request, provisions=_provisions(params), kept=kept, commit=params["commit"], resume=params["resume"], store=lambda: documents.Store.of(params["store"])
+    )
 
 
 def _provisions(params: Mapping[str, Any]) -> plan.Provisions | None:

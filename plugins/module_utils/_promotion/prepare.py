@@ -13,14 +13,15 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound, wrong_at
+from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._gates.evaluate import Forecast, digests_needed, evaluate, forecast, outcome
-from ansible_collections.slipway.platform.plugins.module_utils._gates.model import Candidate, Facts, Outcome, Verdict, deny, moment
+from ansible_collections.slipway.platform.plugins.module_utils._gates.model import DRILLS, Candidate, Facts, Outcome, Verdict, deny, moment
 from ansible_collections.slipway.platform.plugins.module_utils._gates.policy import Policy, load
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Reference, check_tag
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import environments, moments, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._promotion import drills, environments, moments, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.environments import Environment, Source
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.gather import Place, gather, version_of
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.plan import Change, Plan, Provisions, Saved, State, document, verify
@@ -53,6 +54,7 @@ class Request:
     ``rolling_out``: the rollout of the requested release has begun, so ``manifests`` is only the rest of their change.
     ``kept``: the environment's entry of an earlier request for the same. It counts instead of ``begun``, and its requester stays.
     ``commit``: a pipeline asks, so a denial that another job or a person can still end is a "not yet". ``resume``: the kept plan must still apply.
+    ``store``: returns the environment's documents, which have its drills; None without a cluster.
     """
 
     environment: str
@@ -70,6 +72,7 @@ class Request:
     kept: waiting.Entry | None = None
     commit: str = ""
     resume: bool = False
+    store: Callable[[], Store | None] = lambda: None
 
 
 @dataclass(frozen=True)
@@ -134,7 +137,8 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     differs = _differences(request, held.plan, today, here) if held else ()
     since = differs if request.saved else ()
     plan = held.plan if held and not differs else today  # the approvals are for its hash
-    judged = [_judge(change, plan, policy, list(looked.values()), trust, connect, now) for change in plan.changes]
+    drilled = _drilled(request, plan, here, trust) if policy.restored else Facts()
+    judged = [_judge(change, plan, policy, list(looked.values()), drilled, trust, connect, now) for change in plan.changes]
     effects = request.carry(plan.changes) if request.carry else ()
     verdicts = [*((one.service, verdict) for one in judged for verdict in one.verdicts), *_refused(plan, since, effects)]
     if request.commit:
@@ -268,7 +272,18 @@ def _stands(plan: Plan, here: Environment) -> bool:
     return tagged and not pending and all(environments.stands(here, one.service, one.version, one.digest) for one in plan.changes)
 
 
-def _judge(change: Change, plan: Plan, policy: Policy, looked: Sequence[Environment], trust: Trust, connect: Connect, now: datetime) -> _Judged:
+def _drilled(request: Request, plan: Plan, here: Environment, trust: Trust) -> Facts:
+    """Return the facts of the gate ``restored``. The state in the plan counts, so that a first promotion can go on after its own release has begun."""
+    if not here.unknown and not (plan.state.ledger if here.wanted is None else plan.state.revision):
+        return Facts(empty=True)
+    try:
+        store = request.store()
+        return Facts(drills=drills.read(store, trust)) if store else Facts(unknown={DRILLS: "its cluster keeps them, and this run has no kubeconfig for it"})
+    except SlipwayError as error:
+        return Facts(unknown={DRILLS: error.message})
+
+
+def _judge(change: Change, plan: Plan, policy: Policy, looked: Sequence[Environment], drilled: Facts, trust: Trust, connect: Connect, now: datetime) -> _Judged:
     source, place = Reference.parse(change.source), Reference.parse(change.destination)
     candidate = Candidate(
         change.service, place.repository, change.digest, plan.environment, plan.upstream, change.version, plan.requester, plan.hash, change.rollback
@@ -284,8 +299,8 @@ def _judge(change: Change, plan: Plan, policy: Policy, looked: Sequence[Environm
         for fact in sorted(found.facts.of("approved", change.digest, {plan.environment}), key=lambda fact: (fact.time, fact.by))
         if fact.predicate.get("plan") == plan.hash
     )
-    verdicts = evaluate(policy, candidate, found.facts, now)
-    return _Judged(change.service, verdicts, forecast(policy, candidate, found.facts, now), approvals, found.ignored)
+    facts = replace(found.facts, drills=drilled.drills, empty=drilled.empty, unknown={**found.facts.unknown, **drilled.unknown})
+    return _Judged(change.service, evaluate(policy, candidate, facts, now), forecast(policy, candidate, facts, now), approvals, found.ignored)
 
 
 def _forecast(judged: Sequence[_Judged], worst: Outcome) -> tuple[str, str]:

@@ -45,7 +45,22 @@ FIELDS: Mapping[str, Mapping[str, str]] = {
         "after": "object",
         "place": "object?",
     },
+    "restored": {
+        "environment": "text",
+        "passed": "flag",
+        "order": "number",
+        "history": "text?",
+        "key": "text?",
+        "rpo_seconds": "number?",
+        "files_rpo_seconds": "number?",
+        "rto_seconds": "number?",
+        "parts": "objects",
+        "images": "object?",
+        "problems": "texts?",
+    },
 }
+RECORDS = ("promoted", "restored")
+"""Types that only the run which did the work can state."""
 _FINDING = ("id", "severity", "package", "fixed")
 # Attestations of other tools that a policy can require, by the beginning of their predicate type.
 _FOREIGN = {
@@ -157,6 +172,7 @@ def _check_kind(what: str, kind: str, value: Any) -> None:
     right = {
         "text": lambda: isinstance(value, str) and bool(value),
         "flag": lambda: isinstance(value, bool),
+        "number": lambda: isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value < 1e12,
         "texts": lambda: _is_list(value) and bool(value) and all(isinstance(one, str) and one for one in value),
         "object": lambda: isinstance(value, Mapping),
         "objects": lambda: _is_list(value) and all(isinstance(one, Mapping) for one in value),
@@ -165,6 +181,7 @@ def _check_kind(what: str, kind: str, value: Any) -> None:
     shapes = {
         "text": "a non-empty text",
         "flag": "true or false",
+        "number": "a number from 0",
         "texts": "a non-empty list of texts",
         "object": "a dictionary",
         "objects": "a list of dictionaries",

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 from contextlib import ExitStack
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._findings import attention
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Registries, access
@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._oci.registry imp
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import (
     audit,
     carry,
+    drills,
     images,
     options,
     plan,
@@ -145,3 +146,13 @@ def promotion_verify(params: dict[str, Any], check_mode: bool, progress: Progres
         return audit.verify(ledger, params["environment"], trust)
     with Registries(access(params)) as connect:
         return audit.verify(ledger, params["environment"], trust, connect)
+
+
+def backup_record(params: dict[str, Any], check_mode: bool, progress: Progress) -> drills.Result:
+    store = Store.of(params["store"])
+    if store is None:
+        raise InvalidInput("store names no cluster: set its kubeconfig, because the cluster keeps the drills")
+    key = partial(signer, params["signer"]) if params["signer"] else None
+    done = drills.record(store, params["outcome"], key, Path(params["path"]) if params["path"] else None, check_mode)
+    progress(f"the record of the drill is signed by {done.signer}" if done.signer else "the record of the drill has no signature, so no gate counts a pass")
+    return done

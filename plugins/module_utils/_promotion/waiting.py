@@ -23,7 +23,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._versions import 
 from ansible_collections.slipway.platform.plugins.module_utils._versions.tags import Scheme
 
 GROUP = "plans"
-AWAITED = ("not_built", "skipped", "not_verified", "not_running", "signature_missing", "missing", "quorum")
+AWAITED = (
+    "not_built",
+    "skipped",
+    "not_verified",
+    "not_running",
+    "signature_missing",
+    "missing",
+    "quorum",
+    "not_restored",
+    "drill_too_old",
+    "drill_failed",
+    "objective_missed",
+)
 """Codes of denials that end when another job or a person has done their part."""
 NO_ANSWER = ("unknown", refusals.UNREACHABLE, refusals.RATE_LIMITED)
 """Codes of denials because something could not be read."""

@@ -91,7 +91,7 @@ def test_without_gates_there_are_few(folder: Path) -> None:
     [
         ("soak: 24h", "sok: 24h", "policy.yml:10:3: gates.sok: unknown key; did you mean `soak`?"),
         ("soak: 24h", "freeze: 24h", "policy.yml:10:3: gates.freeze: unknown key; write it as a window that denies"),
-        ("soak: 24h", "canary: 24h", "policy.yml:10:3: gates.canary: unknown key; known here: approvals, attestations, rejected, signatures, soak"),
+        ("soak: 24h", "canary: 24h", "policy.yml:10:3: gates.canary: unknown key; known here: approvals, attestations, rejected, restored, signatures, soak"),
         ("soak: 24h", "soak: 24", "policy.yml:10:9: gates.soak: `24` is not a length of time: a whole number and m, h, d or w"),
         ("soak: 24h", 'soak: "24h\\n"', "policy.yml:10:9: gates.soak: `24h\\n` is not a length of time"),
         ("environment: prod", 'environment: "prod\\n"', "policy.yml:1:14: environment: `prod\\n` is not the name of an environment"),

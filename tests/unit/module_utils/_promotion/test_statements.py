@@ -35,6 +35,7 @@ GOOD: Mapping[str, dict[str, Any]] = {
     "bypassed": {"environment": "prod", "gates": ["soak"], "reason": "outage", "expires": "2026-11-22T12:00:00Z"},
     "scanned": {"scanner": "grype", "findings": [FINDING]},
     "promoted": {"environment": "prod", "plan": "sha256:1", "gates": [], "approvals": [], "before": {}, "after": {}},
+    "restored": {"environment": "prod", "passed": True, "order": 1, "parts": [], "rto_seconds": 1.5},
 }
 
 
