@@ -36,12 +36,39 @@ DEPENDENT: Mapping[str, tuple[str, ...]] = MappingProxyType(
         "elasticfilesystem:DescribeMountTargetSecurityGroups": ("ec2:DescribeNetworkInterfaceAttribute",),
         "elasticfilesystem:ModifyMountTargetSecurityGroups": ("ec2:ModifyNetworkInterfaceAttribute",),
         "rds:CreateDBInstance": (_LINKED, *_PASSWORD),
+        "rds:CopyDBSnapshot": _ENVELOPE,
+        "rds:RestoreDBInstanceFromDBSnapshot": _ENVELOPE,
+        "rds:RestoreDBInstanceToPointInTime": _ENVELOPE,
+        "rds:StartDBInstanceAutomatedBackupsReplication": _ENVELOPE,
         "rds:ModifyDBInstance": ("secretsmanager:RotateSecret", *_PASSWORD),
         "secretsmanager:BatchGetSecretValue": ("secretsmanager:GetSecretValue", "secretsmanager:ListSecrets"),
     }
 )
 """AWS needs some of these only for certain parameters, or the first time in an account. The simulator always asks for them."""
 
+# Operations of S3 whose action has another name (S3 User Guide, "Required permissions for Amazon S3 API operations").
+_S3: Mapping[str, tuple[str, ...]] = MappingProxyType(
+    {
+        "ListBucket": ("HeadBucket", "ListObjects", "ListObjectsV2"),
+        "ListAllMyBuckets": ("ListBuckets",),
+        "ListBucketVersions": ("ListObjectVersions",),
+        "ListBucketMultipartUploads": ("ListMultipartUploads",),
+        "ListMultipartUploadParts": ("ListParts",),
+        "GetObject": ("HeadObject",),
+        "PutObject": ("CreateMultipartUpload", "UploadPart", "CompleteMultipartUpload", "CopyObject"),
+        "DeleteObject": ("DeleteObjects",),
+        "GetBucketObjectLockConfiguration": ("GetObjectLockConfiguration",),
+        "PutBucketObjectLockConfiguration": ("PutObjectLockConfiguration",),
+        "GetBucketPublicAccessBlock": ("GetPublicAccessBlock",),
+        "PutBucketPublicAccessBlock": ("PutPublicAccessBlock", "DeletePublicAccessBlock"),
+        "GetEncryptionConfiguration": ("GetBucketEncryption",),
+        "PutEncryptionConfiguration": ("PutBucketEncryption", "DeleteBucketEncryption"),
+        "GetLifecycleConfiguration": ("GetBucketLifecycleConfiguration",),
+        "PutLifecycleConfiguration": ("PutBucketLifecycleConfiguration", "DeleteBucketLifecycle"),
+        "GetAccelerateConfiguration": ("GetBucketAccelerateConfiguration",),
+        "GetInventoryConfiguration": ("GetBucketInventoryConfiguration", "ListBucketInventoryConfigurations"),
+    }
+)
 # The action that a call needs if it creates something with tags, where that is not TagResource.
 _TAGGING = MappingProxyType({"acm": "AddTagsToCertificate", "ec2": "CreateTags", "iam": "TagRole", "rds": "AddTagsToResource"})
 # The parameters that name a call's resource, and the end of its ARN. Secrets Manager appends six characters to a name.
@@ -51,7 +78,13 @@ _RESOURCES: Mapping[str, Mapping[str, str]] = MappingProxyType(
         "eks": {"clusterName": "cluster/{}", "name": "cluster/{}"},
         "iam": {"RoleName": "role/{}"},
         "logs": {"logGroupName": "log-group:{}"},
-        "rds": {"DBInstanceIdentifier": "db:{}", "DBParameterGroupName": "pg:{}", "DBSubnetGroupName": "subgrp:{}"},
+        "rds": {
+            "TargetDBInstanceIdentifier": "db:{}",
+            "DBInstanceIdentifier": "db:{}",
+            "DBSnapshotIdentifier": "snapshot:{}",
+            "DBParameterGroupName": "pg:{}",
+            "DBSubnetGroupName": "subgrp:{}",
+        },
         "secretsmanager": {"SecretId": "secret:{}-AbCdEf", "Name": "secret:{}-AbCdEf"},
         "sns": {"TopicArn": "{}", "Name": "{}"},
     }
@@ -77,14 +110,23 @@ def needs(service: str, operation: str, parameters: Mapping[str, Any], region: s
     action = f"{prefix}:{operation}"
     if action in _FREE:
         return []
+    if service == "s3":
+        return [_of_s3(operation, parameters)]
     resource = _resource(prefix, parameters, region, account)
     found = [Need(action, resource, parameters.get("PolicyArn") or "")]
-    if operation.startswith(("Allocate", "Associate", "Create", "Import", "Put", "Request")) and any(
+    if operation.startswith(("Allocate", "Associate", "Create", "Import", "Put", "Request", "Restore")) and any(
         map(parameters.get, ("Tags", "tags", "TagSpecifications"))
     ):
         found.append(Need(f"{prefix}:{_TAGGING.get(prefix, 'TagResource')}", resource))
     found += [Need("iam:PassRole", role) for role in _passed(parameters)]
     return list(dict.fromkeys([*found, *map(Need, DEPENDENT.get(action, ()))]))
+
+
+def _of_s3(operation: str, parameters: Mapping[str, Any]) -> Need:
+    action = next((action for action, operations in _S3.items() if operation in operations), operation)
+    action += "Version" if parameters.get("VersionId") and action in ("GetObject", "DeleteObject") else ""
+    key = parameters.get("Key") or next((each["Key"] for each in (parameters.get("Delete") or {}).get("Objects") or ()), "")
+    return Need(f"s3:{action}", "/".join(filter(None, (f"arn:aws:s3:::{parameters['Bucket']}", key))) if parameters.get("Bucket") else "")
 
 
 def _resource(prefix: str, parameters: Mapping[str, Any], region: str, account: str) -> str:

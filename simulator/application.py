@@ -21,12 +21,13 @@ from moto.iam.models import iam_backends
 from moto.moto_server.werkzeug_app import BackendRequest, DomainDispatcherApplication, create_backend_app
 from werkzeug.wrappers import Response
 
-from simulator import actions, answers, control, faults, messages, models, quick, record
+from simulator import actions, answers, buckets, control, faults, messages, models, quick, record
 from simulator.answers import Answer
 from simulator.backend import Backend, World
 from simulator.backends import BACKENDS
 from simulator.clock import Clock, ScaledClock
 from simulator.corrections import region
+from simulator.corrections.sts import USER
 from simulator.deviations import Deviation, known
 from simulator.eks import backend as eks
 from simulator.faults import Fault
@@ -76,10 +77,12 @@ class Simulator:
         self.record = record.Record(log)
         self.faults: list[Fault] = []
         self.permissions: Permissions | None = None  # None: every call is allowed
+        self.pods: dict[str, tuple[str, Permissions]] = {}  # the role and the permissions of each access key that a pod got
         self.violations: list[Violation] = []
         self.tolerated: Counter[Deviation] = Counter()
         self.repeats = Repeats()
         region.install()
+        buckets.install()
         self._moto = _Moto(create_backend_app)
         self.lock = threading.RLock()  # one request at a time; also hold it to read a backend's state
 
@@ -92,6 +95,7 @@ class Simulator:
             self.record.calls.clear()
             self.faults.clear()
             self.permissions = None
+            self.pods.clear()
             self.violations.clear()
             self.tolerated.clear()
             self.repeats.clear()
@@ -150,9 +154,15 @@ class Simulator:
         return None
 
     def _denied(self, found: Route, parameters: dict[str, Any]) -> Answer | None:
-        if self.permissions is None:
+        account = self._account(found)
+        limit = self.permissions if account == self.world.account_id else None
+        principal, limit = self.pods.get(found.access_key) or (f"arn:aws:iam::{account}:user/{USER}", limit)
+        if limit is None and found.service != "s3":
             return None
-        reason = self.permissions.refusal(actions.needs(found.service, found.name, parameters, found.region, self._account(found)))
+        needed = actions.needs(found.service, found.name, parameters, found.region, account)
+        reason = limit.refusal(needed) if limit else ""
+        if found.service == "s3" and found.name != "CreateBucket":
+            reason = reason or buckets.refusal(parameters, needed, account, principal)
         return answers.denied(found, reason) if reason else None
 
     def _served(self, found: Route, request: BackendRequest, parameters: dict[str, Any]) -> tuple[Answer, str, str]:

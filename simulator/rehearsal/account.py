@@ -33,6 +33,16 @@ def with_profile(credentials: str, profile: str) -> str:
     return credentials.replace("[default]", f"[{profile}]") if profile else credentials
 
 
+def other_profile(url: str, credentials: str, facts: Facts) -> str:
+    """Return the section of a credentials file for a person in the account of the backups; "" if the inventory names no such profile."""
+    if facts.store_profile in ("", facts.profile):
+        return ""
+    role = f"arn:aws:iam::{facts.store_account or facts.account}:role/person"
+    key = clients(url, credentials, facts.region)("sts").assume_role(RoleArn=role, RoleSessionName="person", DurationSeconds=43200)["Credentials"]
+    names = {"aws_access_key_id": "AccessKeyId", "aws_secret_access_key": "SecretAccessKey", "aws_session_token": "SessionToken"}
+    return f"[{facts.store_profile}]\n" + "".join(f"{name} = {key[member]}\n" for name, member in names.items())
+
+
 def _keys(credentials: str) -> Mapping[str, str]:
     lines = dict(line.split(" = ", 1) for line in credentials.splitlines() if " = " in line)
     return {name: lines[name] for name in ("aws_access_key_id", "aws_secret_access_key")}

@@ -1,8 +1,8 @@
 ---
 # Starts the simulated AWS with real services behind it. Inputs: rehearsal_world (its folder), rehearsal_network (podman network of the nodes),
 # rehearsal_kubeconfig (of the cluster behind EKS; the file may appear later), rehearsal_volumes (the folder of its volumes), rehearsal_account,
-# rehearsal_region, rehearsal_operator (name of the operator's image, which is replaced by a stand-in), rehearsal_world_ports, rehearsal_growing, and
-# registry_result, the registry behind ECR. Sets __started.
+# rehearsal_region (commas part several), rehearsal_operator (name of the operator's image, which is replaced by a stand-in), rehearsal_world_ports,
+# rehearsal_growing (the cluster is the simulator's alone), and registry_result, the registry behind ECR. Sets __started.
 # The simulator does the operator's work; the operator's pods only have to start and to answer their probes. Version 1.3.2 serves /healthz alone
 # (https://github.com/external-secrets/external-secrets/blob/v1.3.2/cmd/controller/root.go).
 - name: Build the stand-in for External Secrets
@@ -68,6 +68,7 @@
       databases: true
       outside: "{{ rehearsal_outside | default('') }}"
       growing: "{{ rehearsal_growing | default(false) }}"
+      pod_identity: "{{ rehearsal_growing | default(false) }}"
       images: "{{ {rehearsal_operator: 'rehearsal/external-secrets@' ~ __stand_in.images['rehearsal-external-secrets'].digest} }}"
   register: __started
   changed_when: __started.stdout == 'started'

@@ -75,13 +75,18 @@ class Folders:
 
 @dataclass(frozen=True)
 class Facts:
-    """``zone``: the name of the hosted zone, or "" for none; ``people``: ARNs of the principals that get access to the cluster."""
+    """``zone``: the name of the hosted zone, or "" for none; ``people``: ARNs of the principals that get access to the cluster.
+
+    ``store_account`` and ``store_profile``: the owner of the bucket for backups, and the profile of a person there.
+    """
 
     account: str
     region: str
     profile: str
     zone: str
     people: tuple[str, ...]
+    store_account: str = ""
+    store_profile: str = ""
 
 
 def read(file: Path) -> Facts:

@@ -8,6 +8,7 @@
     __tls: "{{ rehearsal_around }}/tls"
     __ecr: "{{ aws_account_id }}.dkr.ecr.{{ aws_region }}.amazonaws.com"
     __operator: "{{ secrets_operator_image | default('ghcr.io/external-secrets/external-secrets') }}"
+    __backups: "{{ {'store': {}, 'standby': {}} | combine(slipway_backups | default({}, true)) }}"
     __world: "{{ lookup('ansible.builtin.file', rehearsal_around ~ '/world/state.json') | from_json }}"
   tasks:
     - name: Check that the environment is on AWS
@@ -30,6 +31,8 @@
           profile: "{{ aws_profile | default('') }}"
           zone: "{{ (ingress_aws | default({})).zone | default('') if ingress_provider == 'aws' else '' }}"
           people: "{{ eks_access | default([]) | map(attribute='principal_arn') | unique | list }}"
+          store_account: "{{ __backups.store.account | default('') | string }}"
+          store_profile: "{{ __backups.store.profile | default('') }}"
 
     - name: Ensure the certificates of the registry
       slipway.platform.local_ca:
@@ -72,7 +75,7 @@
         rehearsal_kubeconfig: "{{ rehearsal_around }}/kubeconfig"
         rehearsal_volumes: "{{ rehearsal_around }}/kind/volumes"
         rehearsal_account: "{{ aws_account_id }}"
-        rehearsal_region: "{{ aws_region }}"
+        rehearsal_region: "{{ [aws_region, __backups.store.region | default(''), __backups.standby.region | default('')] | select | unique | join(',') }}"
         rehearsal_operator: "{{ __operator }}"
         rehearsal_growing: true
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Start, find and stop the process of a simulated AWS. The process outlives its parent.
 
-python -m simulator.rehearsal.process start <folder> <podman network> <account> <region>    reads settings.json, without the address, from stdin
+python -m simulator.rehearsal.process start <folder> <podman network> <account> <regions>   reads settings.json, without the address, from stdin
 python -m simulator.rehearsal.process stop <folder>                                         stops the process and removes its folder
 """
 
@@ -61,7 +61,7 @@ def start(folder: Path, settings: dict[str, Any], account: str, region: str) -> 
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     (folder / "settings.json").write_text(json.dumps(settings, indent=1))
     argv = [sys.executable, "-m", "simulator", "--world", str(folder), "--speed", str(SPEED), "--log", str(folder / "calls.jsonl")]
-    argv += [*(["--account", account] if account else []), *(["--region", region] if region else [])]
+    argv += [*(["--account", account] if account else []), *(word for each in region.split(",") if each for word in ("--region", each))]
     with (folder / "log").open("wb") as log:
         process = subprocess.Popen(argv, cwd=CHECKOUT, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
     _STARTED.append(process)

@@ -104,8 +104,8 @@ class Rehearsal:
         _limit(state["url"], None)  # a run that was killed has left its limit
         assumed = account.prepare(state["url"], Path(state["credentials_file"]).read_text(), known)
         self.say(f"Assumed to exist in account {known.account}: {'; '.join(assumed) or 'nothing'}.")
-        keys = account.with_profile(Path(state["credentials_file"]).read_text(), known.profile)
-        files.write(folders.credentials, keys)
+        keys = Path(state["credentials_file"]).read_text()
+        files.write(folders.credentials, account.with_profile(keys, known.profile) + account.other_profile(state["url"], keys, known))
         region = {"AWS_REGION": known.region, "AWS_DEFAULT_REGION": known.region}  # boto3 reads the second, other clients the first
         variables = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in {**self._environment(), **region}.items())
         whose = f"export AWS_PROFILE={shlex.quote(known.profile)}" if known.profile else "unset AWS_PROFILE"

@@ -34,6 +34,7 @@ from simulator.world.names import Names
 from simulator.world.nodes import Nodes
 from simulator.world.parts import Parts
 from simulator.world.places import Places
+from simulator.world.pod_identity import PodIdentity
 from simulator.world.postgres.instances import Databases
 from simulator.world.reconciler import Reconciler
 from simulator.world.relay import Loop, Traffic
@@ -149,6 +150,9 @@ class _World:
         port = self.listen("webhook", lambda port: webhook.serving(asked, self.settings.address, port, context))
         webhook.write_kubeconfig(self.webhook_file, f"https://{self.settings.address}:{port}{webhook.PATH}", self.authority.ca_file)
         self.stack.enter_context(Reconciler(self.simulator, adopted, self.reports).running())
+        if self.settings.pod_identity:
+            identity = PodIdentity(self.simulator, adopted, self.authority.ca_file, self.reports)
+            self.listen("identity", lambda port: identity.serving(self.settings.address, port, context))
         if self.settings.growing:
             self.stack.enter_context(Nodes(self.simulator, adopted, self.reports).running())
         if self.settings.volumes:

@@ -16,7 +16,7 @@ from simulator.world import places
 from simulator.world.places import Place
 
 _TEXTS = ("registry", "registry_ca_file", "registry_auth_file", "kubeconfig", "traefik", "gateway_api", "snapshots", "outside", "volumes")
-PORTS = ("simulator", "proxy", "gate", "dns", "pull", "webhook", "door")
+PORTS = ("simulator", "proxy", "gate", "dns", "pull", "webhook", "door", "identity")
 
 
 class SettingsError(Exception):
@@ -36,7 +36,7 @@ class Settings:
     ``databases``: run RDS instances as local PostgreSQL servers. ``images``: images in the registry that nodes get in place of another registry's image,
     whatever its tag: {"ghcr.io/team/tool": "tool@sha256:..."}. ``outside``: this machine's address as the API of the EKS cluster sees it;
     without one, the machine is in the VPC. ``growing``: an Auto Mode cluster starts with one node, and gets more when pods wait. Deleting the cluster
-    does not reset its nodes, so nothing else may use them.
+    does not reset its nodes, so nothing else may use them. ``pod_identity``: pods get credentials; the cluster then starts no pod without the simulator.
     """
 
     address: str = "127.0.0.1"
@@ -52,6 +52,7 @@ class Settings:
     volumes: str = ""
     databases: bool = False
     growing: bool = False
+    pod_identity: bool = False
     images: Mapping[str, str] = field(default_factory=dict)
     places: Mapping[str, Place] = field(default_factory=dict)
     certificates: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
@@ -84,7 +85,7 @@ def _checked(document: Any) -> Settings:
     images = {str(name): str(stands) for name, stands in document.get("images", {}).items()}
     if not all("@sha256:" in stands for stands in images.values()):
         raise ValueError('images has a value that is not repository@sha256:...; write {"ghcr.io/team/tool": "tool@sha256:..."}')
-    for name in ("databases", "growing"):
+    for name in ("databases", "growing", "pod_identity"):
         if not isinstance(document.get(name, False), bool):
             raise ValueError(f"{name} must be true or false")
     return Settings(
@@ -93,6 +94,7 @@ def _checked(document: Any) -> Settings:
         ports=ports,
         databases=document.get("databases", False),
         growing=document.get("growing", False),
+        pod_identity=document.get("pod_identity", False),
         images=images,
         places={str(name): places.read(each) for name, each in document.get("places", {}).items()},
         certificates={str(name): tuple(map(str, each)) for name, each in document.get("certificates", {}).items()},

@@ -16,7 +16,7 @@ _ALWAYS = (
     Part("AWS's APIs", STAND_IN, "served by this machine; requests and responses are checked against botocore's service models"),
     Part("Route 53", REAL, "a name server that answers from the records; registrars and delegation are not simulated"),
     Part("ACM", STAND_IN, "issues a certificate once its validation records are in Route 53; the served certificate comes from a local authority"),
-    Part("IAM policies", NOT_RUN, "stored, but evaluated only for External Secrets, the tags of load balancers, and other accounts at ECR"),
+    Part("IAM policies", NOT_RUN, "stored, but evaluated only for pods, buckets, the tags of load balancers, and other accounts at ECR"),
     Part("KMS", STAND_IN, "keys exist and have policies; nothing is encrypted with them"),
     Part("CloudWatch Logs", NOT_RUN, "log groups exist; they receive no logs"),
     Part("VPC", NOT_RUN, "subnets, NAT gateways and security groups exist; traffic uses this machine's networks"),
@@ -29,6 +29,8 @@ def parts(simulator: Simulator, settings: Settings) -> Iterator[Part]:
         yield Part("ECR", REAL, "images are in a registry on this machine, behind ECR's tokens and rules; nothing is scanned, nothing expires")
     for name in settings.images:
         yield Part(name, STAND_IN, "an image that only answers its probes; the simulator does the program's work")
+    if settings.pod_identity:
+        yield Part("EKS Pod Identity", STAND_IN, "a webhook and an agent on this machine; pods reach S3 and other APIs with the policies of their role")
     if settings.volumes:
         yield Part("volumes of EBS and EFS", STAND_IN, "folders of this machine")
     if settings.kubeconfig:

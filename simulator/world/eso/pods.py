@@ -11,7 +11,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-_URL = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+URL = "AWS_CONTAINER_CREDENTIALS_FULL_URI"
+NO_CREDENTIALS = "/none"
+"""The end of the address that the stand-in for the webhook gives to all other pods."""
 
 
 class Pods:
@@ -28,4 +30,5 @@ class Pods:
 
 
 def _says(pod: Mapping[str, Any]) -> bool:
-    return any(variable["name"] == _URL for container in pod["spec"]["containers"] for variable in container.get("env") or ())
+    variables = (variable for container in pod["spec"]["containers"] for variable in container.get("env") or ())
+    return any(each["name"] == URL and not each.get("value", "").endswith(NO_CREDENTIALS) for each in variables)
