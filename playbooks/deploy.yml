@@ -21,6 +21,17 @@
       ansible.builtin.import_tasks: tasks/door.yml
       tags: release
 
+    # In the first run with backups, the point before a migration needs it earlier than the CronJobs do.
+    - name: Ensure the image with restic
+      ansible.builtin.include_role:
+        name: slipway.platform.backup
+        tasks_from: image
+        apply: {tags: release, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+      vars:
+        backup_registry: "{{ slipway.registry }}"
+      when: slipway.saves_files and release_result is defined and not slipway.backups.image
+      tags: release
+
     - name: Release the services
       ansible.builtin.import_tasks: tasks/release.yml
       vars:

@@ -6,5 +6,9 @@
   vars:
     backup_settings: "{{ slipway.backups }}"
     backup_registry: "{{ slipway.registry }}"
-  when: slipway.backups | length > 0
+    backup_site: "{{ lookup('slipway.platform.site') }}"
+    backup_namespace: "{{ slipway.namespaces.backup }}"
+    backup_files: "{{ slipway.saves_files }}"
+  # Without backups, the role removes the CronJobs of an earlier run.
+  when: slipway.backups | length > 0 or (backup_result | default({})).scheduled | default([]) | length > 0
   tags: backup

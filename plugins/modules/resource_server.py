@@ -224,6 +224,11 @@ kept:
   type: list
   elements: dict
   sample: [{namespace: hello, service: hello, secret: hello-cache}]
+volumes:
+  description: The claim of each server, for each service, with C(name), C(namespace), C(claim), C(service), C(resource), C(host), C(port) and C(database).
+  returned: success
+  type: list
+  elements: dict
 objects:
   description: All objects of the servers, each with C(kind), C(namespace), C(name) and C(action), as M(slipway.platform.k8s_apply) returns them.
   returned: success

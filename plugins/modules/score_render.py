@@ -207,6 +207,11 @@ services:
       replicas: 2
       url: https://hello.localhost:8443/
       urls: ["https://hello.localhost:8443/"]
+volumes:
+  description: The persistent volumes of each service, with C(name), C(namespace), C(claim), C(service) and C(resource).
+  returned: success
+  type: list
+  elements: dict
 strategies:
   description: Services that get a new version step by step or with tests, with their settings, for O(slipway.platform.rollout#module:strategies).
   returned: success

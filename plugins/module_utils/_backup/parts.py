@@ -32,6 +32,9 @@ KINDS = {
 POINT_NAME = re.compile(r"[a-z][a-z0-9-]{0,62}")
 """A name begins with a letter, so that it is never a moment. PostgreSQL allows 63 bytes."""
 
+OF_USERS = "backup"
+"""The role whose result has the declarations of the inventory."""
+
 LABEL = re.compile(r"[a-z][a-z0-9]{0,15}")
 """The caller names each copy of a part, such as ``old261226123300``. A kind derives the names of databases, claims and folders from the label."""
 
@@ -73,7 +76,22 @@ def declared(results: Mapping[str, Mapping[str, Any]]) -> list[Part]:
             if first := found.get(key := (part.kind, part.namespace, part.name)):
                 part = Part.of({**first.declared, "services": {*first.services, *part.services}}, first.role)
             found[key] = part
-    return list(found.values())
+    return _as_users_say(list(found.values()))
+
+
+def _as_users_say(parts: Sequence[Part]) -> list[Part]:
+    """Let the inventory's entry for a claim change the role's part on that claim, instead of adding a second one. PostgreSQL is always saved."""
+    wishes = {(part.namespace, part.claim): part for part in parts if part.role == OF_USERS and part.claim}
+    owned = {(part.namespace, part.claim) for part in parts if part.role != OF_USERS}
+    found = []
+    for part in parts:
+        wish = wishes.get(place := (part.namespace, part.claim))
+        if wish and part.role != OF_USERS and part.role != "postgres":
+            changes = {key: wish.declared.get(key) for key in ("dispensable", "user", "may_be_empty")}
+            found.append(Part.of({**part.declared, **changes, "kind": part.kind or wish.kind, "services": part.services or wish.services}, part.role))
+        elif part is not wish or place not in owned:
+            found.append(part)
+    return found
 
 
 @dataclass(frozen=True)

@@ -37,6 +37,11 @@ VARIABLE: dict[str, Any] = {
             "options": {name: {"type": "str", "default": text} for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"), ("drill", "7d"))},
         },
         "standby": {"type": "dict", "options": _texts("region")},
+        "claims": {
+            "type": "list",
+            "elements": "dict",
+            "options": _texts("namespace", "claim", "dispensable", "service") | {"user": {"type": "int"}, "may_be_empty": {"type": "bool"}},
+        },
     },
 }
 """The keys of ``slipway_backups``."""
@@ -97,6 +102,18 @@ class Objectives:
 
 
 @dataclass(frozen=True)
+class Claim:
+    """A wish for the claims that fit ``claim``, in which * stands for any text. They are saved, unless ``dispensable`` gives a reason."""
+
+    namespace: str
+    claim: str
+    dispensable: str = ""
+    service: str = ""
+    user: int | None = None
+    may_be_empty: bool | None = None
+
+
+@dataclass(frozen=True)
 class Settings:
     """``recipients``: files with public keys, each named after its person."""
 
@@ -105,6 +122,7 @@ class Settings:
     keep: timedelta
     objectives: Objectives
     standby_region: str = ""
+    claims: tuple[Claim, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -148,7 +166,20 @@ def read(value: Any, environment: str, project_dir: Path) -> Settings:
     if isinstance(store, Bucket) and not recipients:
         raise InvalidInput(f"{NAME}.recipients is empty, so nobody could open the backups: list files with public keys, such as [keys/ada.pub]")
     standby = given["standby"]["region"]
-    return Settings(store, recipients, keep, objectives, standby and _formed(standby, _REGION, f"{NAME}.standby.region"))
+    claims = tuple(_claim(Claim(**each), f"{NAME}.claims[{number}]") for number, each in enumerate(given["claims"]))
+    return Settings(store, recipients, keep, objectives, standby and _formed(standby, _REGION, f"{NAME}.standby.region"), claims)
+
+
+def _claim(claim: Claim, where: str) -> Claim:
+    label = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
+    _formed(claim.namespace, (label, "the namespace of the claim, as kubectl get pvc -A shows it"), f"{where}.namespace")
+    _formed(claim.claim, (r"[a-z0-9*][a-z0-9.*-]{0,252}", "the name of the claim, or a pattern such as data-search-*"), f"{where}.claim")
+    _formed(claim.service or "none", (label, "the name by which restore.yml finds the claim, such as search"), f"{where}.service")
+    if claim.dispensable and (claim.dispensable.strip().lower() in ("", "true", "false", "yes", "no") or claim.user is not None or claim.may_be_empty):
+        raise InvalidInput(f"{where}.dispensable: write the reason why the data may be lost, without user and may_be_empty; to save the claim, remove it")
+    if not 0 <= (claim.user or 0) < 2**31:
+        raise InvalidInput(f"{where}.user is {claim.user}: write the number of the user that owns the files")
+    return claim
 
 
 def period(text: str, where: str) -> timedelta:
@@ -175,10 +206,12 @@ def _known(value: Any, option: Mapping[str, Any], where: str) -> Any:
                 raise InvalidInput(f"{where} has no key {name!r}; {did_you_mean(str(name), options)}")
         return {name: _known((value or {}).get(name), each, f"{where}.{name}") for name, each in options.items()}
     if option["type"] == "list" and isinstance(value, list | tuple | None):
-        return [_known(each, {"type": option["elements"]}, where) for each in value or ()]
+        return [_known(each, {**option, "type": option["elements"]}, where) for each in value or ()]
+    if option["type"] in ("int", "bool") and (value is None or (isinstance(value, int) and isinstance(value, bool) == (option["type"] == "bool"))):
+        return value
     if option["type"] == "str" and isinstance(value, str | int | None) and not isinstance(value, bool):
         return option.get("default", "") if value is None else str(value)
-    form = {"dict": "a mapping of names to values", "list": "a list", "str": "a text"}[option["type"]]
+    form = {"dict": "a mapping of names to values", "list": "a list", "str": "a text", "int": "a number", "bool": "true or false"}[option["type"]]
     raise InvalidInput(f"{where} has the wrong type: write {form}")
 
 

@@ -40,6 +40,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_charts(environment),
         **_observability(environment),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
+        "saves_files": _saves_files(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -141,6 +142,15 @@ def _secret_store(environment: Environment) -> dict[str, Any]:
         "profile": settings.aws_profile,
         "tags": environment.tags,
     }
+
+
+def _saves_files(environment: Environment) -> bool:
+    """Tell whether pods must run restic. Without them, a first run need not build its image."""
+    settings = environment.settings.slipway_backups
+    parts = [part for role, declared in environment.results.owned("backups") if role != "backup" for part in declared if part.get("kind") != "postgres"]
+    wishes = settings.get("claims") if isinstance(settings, Mapping) else None
+    parts += [each for each in wishes if isinstance(each, Mapping)] if isinstance(wishes, list | tuple) else []
+    return bool(settings) and any(not part.get("dispensable") for part in parts)
 
 
 def _backups(environment: Environment, key: str) -> dict[str, Any]:

@@ -67,6 +67,12 @@ def assign(found: Sequence[Context], there: Existing) -> tuple[list[Context], li
     return [replace(context, claims=made[context.name]) if made[context.name] else context for context in found], [*sharing.warnings, *unknown]
 
 
+def volumes(found: Sequence[Context]) -> list[dict[str, str]]:
+    """Describe the claim of each persistent volume of each service."""
+    named = [(context, resource, claim["metadata"]["name"]) for context in found for resource, claim in context.claims.items()]
+    return [{"name": name, "namespace": each.settings.namespace, "claim": name, "service": each.name, "resource": resource} for each, resource, name in named]
+
+
 def _id(context: Context, resource: Resource) -> str:
     """Return the id under which a volume is shared. Without the class ``shared``, it counts within the service."""
     return (resource.id if resource.resource_class == "shared" else short_name(f"{context.origin}_{resource.id}")) if resource.id else ""

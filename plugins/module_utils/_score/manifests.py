@@ -47,6 +47,7 @@ class Rendered:
     services: dict[str, dict[str, Any]]
     strategies: list[dict[str, Any]] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    volumes: list[dict[str, str]] = field(default_factory=list)
 
     @property
     def changed(self) -> bool:
@@ -79,7 +80,7 @@ def render_request(request: Request) -> Rendered:
     definitions = render.render_all(found, settings, request.namespace_objects)
     strategies = [each for each in map(rollout.strategy, found) if each]
     warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
-    return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings)
+    return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))
 
 
 def _describe(context: Context) -> dict[str, Any]:

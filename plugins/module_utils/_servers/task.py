@@ -31,13 +31,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 class Result:
     """``bindings``: one for each instance, without values. ``secrets`` and ``objects``: each with its action.
 
-    ``kept``: the services that may use a server only for a release, each with its binding's ``secret``.
+    ``kept``: the services that may use a server only for a release, each with its binding's ``secret``. ``volumes``: the claim of each server
+    that has one, for each of its services.
     """
 
     bindings: list[dict[str, str]]
     secrets: list[dict[str, str]]
     objects: list[dict[str, str]]
     kept: list[dict[str, str]]
+    volumes: list[dict[str, Any]]
     changed: bool
     diff: list[dict[str, str]] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
@@ -69,6 +71,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
         secrets=stored.secrets,
         objects=applied.objects,
         kept=[{"namespace": each.namespace, "service": each.service, "secret": instance.name} for each, instance in kept.items()],
+        volumes=[_volume(servers, each, instance) for each, instance in (used | kept).items() if servers.like(instance).storage],
         changed=stored.changed or applied.changed,
         diff=[stored.diff, *applied.diff],
         warnings=[*warnings, *changes.values()],
@@ -120,6 +123,11 @@ def describe(params: Mapping[str, Any]) -> Servers:
 
 def _storage(given: Mapping[str, str] | None) -> Storage | None:
     return Storage(given["size"], given.get("storage_class") or "") if given else None
+
+
+def _volume(servers: Servers, wanted: Instance, instance: Instance) -> dict[str, Any]:
+    bound = {key: value for key, value in _binding(servers, wanted, instance, "").items() if key in ("service", "resource", "host", "database")}
+    return {"name": instance.name, "namespace": servers.namespace, "claim": instance.name, "port": servers.port, **bound}
 
 
 def _binding(servers: Servers, wanted: Instance, instance: Instance, version: str) -> dict[str, str]:

@@ -12,4 +12,5 @@
       image: "{{ __amqp_image.images.amqp.reference }}"
       bindings: "{{ __amqp_server.bindings }}"
       kept: "{{ __amqp_server.kept }}"
+      backups: "{{ __amqp_server.volumes | map('combine', {'dispensable': 'a broker holds messages in transit, and old ones would be delivered twice'}) }}"
       metrics: "{{ __amqp_metrics if amqp_instances else [] }}"

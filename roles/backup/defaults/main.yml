@@ -1,4 +1,6 @@
 ---
+backup_namespace: backup
+backup_files: true
 backup_history: ""
 backup_new_store: false
 backup_image_generation: "1"

@@ -31,6 +31,18 @@ argument_specs:
           pull_secret_file:
             description: Docker C(config.json) with the credentials that the cluster uses for pulling. Empty if the nodes need none.
             type: path
+      backup_site:
+        description: The option C(site) of the modules, from the lookup of that name. It has the parts that the roles declare.
+        type: dict
+        required: true
+      backup_namespace:
+        description: Namespace that holds the list of the CronJobs.
+        type: str
+        default: backup
+      backup_files:
+        description: Whether any part needs restic in a pod. If not, the role builds no image, and removes its CronJobs.
+        type: bool
+        default: true
       backup_history: &history
         description: History that the cluster writes to from now on, or V(new). If empty, the cluster keeps its own.
         type: str

@@ -1,3 +1,15 @@
 ---
 - name: Ensure the image with restic
   ansible.builtin.import_tasks: image.yml
+  when: backup_files
+
+- name: Ensure the CronJobs
+  slipway.platform.backup_jobs:
+    site: "{{ backup_site }}"
+    namespace: "{{ backup_namespace }}"
+    image: "{{ __backup_image.images.backup.reference if backup_files else '' }}"
+  register: __backup_jobs
+
+- name: Return the parts in the role's result
+  ansible.builtin.set_fact:
+    backup_result: "{{ backup_result | default({}) | combine({'backups': __backup_jobs.backups, 'scheduled': __backup_jobs.scheduled}) }}"

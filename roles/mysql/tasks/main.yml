@@ -12,4 +12,5 @@
       image: "{{ __mysql_image.images.mysql.reference }}"
       bindings: "{{ __mysql_server.bindings }}"
       kept: "{{ __mysql_server.kept }}"
+      backups: "{{ __mysql_server.volumes | map('combine', {'kind': 'mysql'}) }}"
       metrics: "{{ __mysql_metrics if mysql_instances else [] }}"

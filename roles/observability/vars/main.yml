@@ -260,3 +260,7 @@ __observability_result_of:
     otlp: "{{ __observability_otlp }}"
     targets: "{{ __observability_config.targets }}"
     image: "{{ __observability_references.observability }}"
+    backups:
+      - {name: metrics, namespace: "{{ observability_namespace }}", claim: data-metrics-0, dispensable: metrics expire and no service needs them}
+      - {name: logs, namespace: "{{ observability_namespace }}", claim: data-logs-0, dispensable: logs expire and no service needs them}
+      - {name: alertmanager, namespace: "{{ observability_namespace }}", claim: data-alertmanager-0, dispensable: it holds only silences and sent alerts}

@@ -12,4 +12,5 @@
       image: "{{ __redis_image.images.redis.reference }}"
       bindings: "{{ __redis_server.bindings }}"
       kept: "{{ __redis_server.kept }}"
+      backups: "{{ __redis_server.volumes | map('combine', {'kind': 'redis'}) }}"
       metrics: "{{ __redis_metrics if redis_instances else [] }}"

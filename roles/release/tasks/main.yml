@@ -50,4 +50,5 @@
       namespace: "{{ release_namespace }}"
       revision: "{{ __release.revision | default(0) }}"
       services: "{{ __release_rendered.services | default({}) }}"
+      backups: "{{ __release_rendered.volumes | default([]) | map('combine', {'kind': 'volume'}) }}"
       rollout: "{{ {'next_time': __release.next_time, 'lines': __release.lines} if __release.waits | default(false) else {} }}"

@@ -12,3 +12,4 @@
       image: "{{ __s3_reference }}"
       bindings: "{{ __s3_server.bindings }}"
       kept: "{{ __s3_server.kept }}"
+      backups: "{{ __s3_server.volumes | map('combine', {'kind': 'bucket'}) }}"

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
@@ -20,7 +21,6 @@ PART = "slipway.platform/part"
 """Label of all that is made to save or restore a part."""
 COPY = "slipway.platform/copy"
 """Label of a claim that holds a restored copy, or the old data."""
-_STORE = "slipway.platform/backup-store"
 
 _WORKLOADS = (*(BUILT_IN["apps", "v1", kind] for kind in ("Deployment", "StatefulSet", "DaemonSet")), BUILT_IN["batch", "v1", "CronJob"])
 _POD_NAME = "statefulset.kubernetes.io/pod-name"
@@ -58,7 +58,9 @@ def users(found: Sequence[Object], claim: str) -> list[User]:
 
 def _user(workload: Object, claim: str) -> Iterator[User]:
     template, name = needs.pod_of(workload) or {}, workload["metadata"]["name"]
-    labels = (workload["spec"].get("selector") or {}).get("matchLabels") or {key: text for key, text in labels_of(template).items() if not _PASSING.fullmatch(key)}
+    labels = (workload["spec"].get("selector") or {}).get("matchLabels") or {
+        key: text for key, text in labels_of(template).items() if not _PASSING.fullmatch(key)
+    }
     for volume in template["spec"].get("volumes") or ():
         if (volume.get("persistentVolumeClaim") or {}).get("claimName") == claim:
             yield User(workload, labels, template["spec"], volume["name"])
@@ -83,20 +85,21 @@ def check_readable(claim: Object) -> None:
         raise InvalidInput(f"the claim {where} is ReadWriteOncePod, so no second pod can read it: make it ReadWriteOnce, or {step}")
 
 
-def undeclared(client: Client, parts: Sequence[Part], namespaces: Sequence[str] | None = None) -> list[str]:
-    """Return each claim that no part saves or calls dispensable, as namespace/name. Without ``namespaces``, look in the whole cluster.
-
-    Copies, the claims of the store, and those that are deleted with their pod hold no data of their own.
-    """
-    found = client.find(CLAIM) if namespaces is None else [each for namespace in sorted(set(namespaces)) for each in client.find(CLAIM, namespace)]
-    lasting = [
-        each["metadata"]
-        for each in found
-        if not {COPY, _STORE} & labels_of(each).keys() and not any(owner["kind"] == "Pod" for owner in each["metadata"].get("ownerReferences") or ())
+def lasting(client: Client, namespace: str | None) -> list[Object]:
+    """Return the claims with data of their own: not copies, those of the store, or those that are deleted with their pod."""
+    return [
+        each
+        for each in client.find(CLAIM, namespace)
+        if not {COPY, access.LABEL} & labels_of(each).keys() and not any(owner["kind"] == "Pod" for owner in each["metadata"].get("ownerReferences") or ())
     ]
+
+
+def undeclared(client: Client, parts: Sequence[Part], namespaces: Sequence[str] | None = None) -> list[str]:
+    """Return each claim that no part saves or calls dispensable, as namespace/name. Without ``namespaces``, look in the whole cluster."""
+    found = [each["metadata"] for namespace in ([None] if namespaces is None else set(namespaces)) for each in lasting(client, namespace)]
     return sorted(
         f"{each['namespace']}/{each['name']}"
-        for each in lasting
+        for each in found
         if not any(part.namespace == each["namespace"] and fnmatchcase(each["name"], part.claim) for part in parts)
     )
 

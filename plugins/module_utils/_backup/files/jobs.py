@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -51,7 +51,9 @@ class Jobs:
     def scheduled(self, part: Part, source: Source, check_mode: bool = False) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
         work = self._saving(_scheduled_name(part), part, source, "", check_mode)
-        return [*manifests.needed(work), manifests.cron_job(work, self.site.store.given.settings.objectives.files_rpo)], work.access.changed
+        return [*manifests.needed(work), manifests.cron_job(work, self.site.store.given.settings.objectives.files_rpo)], bool(
+            work.access and work.access.changed
+        )
 
     def save(self, part: Part, source: Source, name: str) -> Point:
         """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
@@ -85,7 +87,7 @@ class Jobs:
         """Delete the Job for a copy, which a killed run may have left."""
         self._remove(namespace or part.namespace, _name(part, label))
 
-    def until_none(self, find: Any, seconds: float = _GONE_SECONDS) -> None:
+    def until_none(self, find: Callable[[], list[Object]], seconds: float = _GONE_SECONDS) -> None:
         """Wait until a function finds no more objects."""
         deadline, said = self.client.clock() + seconds, ""
         while found := find():
@@ -101,7 +103,9 @@ class Jobs:
         assert kind
         self.client.until = self.client.clock() + (manifests.SECONDS if kind == JOB else _GONE_SECONDS)
         try:
-            wait.until_ready(self.client, [wait.Target(Key(kind.group, kind.kind, metadata["namespace"], metadata["name"]), kind, item)], "", self.site.progress)
+            wait.until_ready(
+                self.client, [wait.Target(Key(kind.group, kind.kind, metadata["namespace"], metadata["name"]), kind, item)], "", self.site.progress
+            )
         finally:
             self.client.until = None
 

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.files imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.claims import CLAIM, COPY, PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.jobs import Jobs, fingerprint_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.manifests import Source, short
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Fingerprint, Kept, Part, Point, Site, Target
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import OF_USERS, Copy, Fingerprint, Kept, Part, Point, Site, Target
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
@@ -45,7 +45,7 @@ class Volume:
         # it would harm a user with another group, and a foreign program that set the modes itself.
         group = identity.get("fsGroup")
         shared = {"runAsUser": identity["runAsUser"]} if "runAsUser" in identity else {}
-        gentle = group is not None and part.role != "backup" and all(user.identity.get("fsGroup") == group for user in users)
+        gentle = group is not None and part.role != OF_USERS and all(user.identity.get("fsGroup") == group for user in users)
         if groups := sorted({each for user in users for each in (user.identity.get("fsGroup"), *user.identity.get("supplementalGroups", ()))} - {None}):
             shared |= {"supplementalGroups": groups}
         reading = identity if gentle else {key: value for key, value in identity.items() if not key.startswith("fsGroup")} | shared
@@ -56,6 +56,10 @@ class Volume:
             mounts=[{"name": "data", "mountPath": "/data", "readOnly": True}],
             beside=() if claim and "ReadWriteMany" in claim["spec"]["accessModes"] else users,
         )
+
+    def scheduled(self, parts: Sequence[Part], check_mode: bool) -> tuple[list[Object], bool]:
+        made = [self.jobs.scheduled(part, self.source(part), check_mode) for part in parts]
+        return [each for objects, _ in made for each in objects], any(changed for _, changed in made)
 
     def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """For a drill, which is quick and proves, return the newest point: it must test what the CronJob saved."""
@@ -70,7 +74,7 @@ class Volume:
 
         return [one(part) for part in parts]
 
-    def kept(self, parts: Sequence[Part], *, flush: bool = True) -> list[Kept]:
+    def kept(self, parts: Sequence[Part], *, flush: bool = True) -> list[Kept]:  # noqa: ARG002 - there is no log to flush
         return [Kept(self.jobs.points(part)) for part in parts]
 
     def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
@@ -87,7 +91,7 @@ class Volume:
             return fingerprint_of(restored["items"])
         return self.jobs.fingerprint(part, self._on_copy(part, copy.label, namespace, restored.get("identity", {})), copy.label, namespace)
 
-    def check(self, part: Part, copy: Copy) -> list[str]:
+    def check(self, part: Part, copy: Copy) -> list[str]:  # noqa: ARG002 - the protocol names them
         """The restore has read and compared every byte, and MariaDB has built its indexes anew."""
         return []
 
@@ -154,7 +158,7 @@ class Volume:
         identity = dict(users[0].identity if users else saved)
         if part.declared.get("user") is not None:
             identity["runAsUser"] = int(part.declared["user"])
-        elif part.role == "backup" and not restricted:
+        elif part.role == OF_USERS and not restricted:
             return {"runAsUser": 0}
         if "runAsUser" not in identity or (restricted and not identity["runAsUser"]):
             identity["runAsUser"] = _NOBODY

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.claims import PART, User
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 
 CONTAINER = "backup"
@@ -63,7 +64,7 @@ class Work:
     task: Mapping[str, Any]
     image: str
     pull_secret: bytes = field(default=b"", repr=False)
-    access: Any = None
+    access: Access | None = None
 
     @property
     def labels(self) -> dict[str, str]:

@@ -122,7 +122,7 @@ def read(file: Path) -> Iterator[Entry]:
 
 def _names(root: Path, below: str) -> list[str]:
     try:
-        return [f"{below}/{name}" if below else name for name in sorted(os.listdir(root / below))]
+        return [f"{below}/{name}" if below else name for name in sorted(each.name for each in (root / below).iterdir())]
     except OSError as error:
         if not below and error.errno in _GONE:
             raise
@@ -143,7 +143,7 @@ def _hash(path: Path) -> str:
         mode = path.lstat().st_mode
         content = os.fsdecode(path.readlink()) if stat.S_ISLNK(mode) else ""
         if stat.S_ISREG(mode):
-            with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
+            with os.fdopen(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb") as file:
                 content = hashlib.file_digest(file, "sha256").hexdigest()
         # The kernel drops the bit setgid for a user outside the group, and folders inherit it.
         return hashlib.sha256(json.dumps([mode & ~stat.S_ISGID, content, _attributes(path)]).encode()).hexdigest()

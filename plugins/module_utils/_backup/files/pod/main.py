@@ -11,7 +11,7 @@ import sys
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.files.pod.steps import STEPS, Task
+from ansible_collections.slipway.platform.plugins.module_utils._backup.files.pod.steps import Task, run
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
@@ -22,7 +22,7 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     task = Task(**read_json(os.environ["TASK"], "TASK"))
     try:
-        result = STEPS[task.step](task, Clock(), partial(print, flush=True))
+        result = run(task, Clock(), partial(print, flush=True))
     except (SlipwayError, OSError) as error:
         print(json.dumps({"error": str(error), "empty": getattr(error, "facts", {}).get("empty", False)}))
         return 1

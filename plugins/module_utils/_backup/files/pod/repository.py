@@ -43,7 +43,9 @@ def save(folder: Path, tags: Sequence[str], parent: str = "") -> str:
         if '"message_type":"error"' in line and "no such file or directory" not in line and not faults:
             faults.append(line)
 
-    done = _command.run(["restic", "backup", "--json", "--quiet", "--retry-lock=5m", *options, folder.name], deadline=DEADLINE, cwd=folder.parent, on_line=note, check=False)
+    done = _command.run(
+        ["restic", "backup", "--json", "--quiet", "--retry-lock=5m", *options, folder.name], deadline=DEADLINE, cwd=folder.parent, on_line=note, check=False
+    )
     if done.status and (done.status != _INCOMPLETE or faults):
         raise CommandFailed(f"restic did not save all of {folder}, exit status {done.status}: {faults[0] if faults else done.stderr}")
     return str(read_json(done.stdout.splitlines()[-1], "restic's summary")["snapshot_id"])

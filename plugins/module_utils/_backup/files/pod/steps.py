@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.files.pod
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.pod.points import DATA, RECORD, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json_file, KEPT
+from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 FILES, SUMMARY = "files.jsonl", "summary.json"
@@ -107,7 +107,7 @@ def _empty(since: datetime) -> Conflict:
     )
 
 
-def restore(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
+def restore(task: Task, progress: Progress) -> dict[str, Any]:
     """Restore a point into an empty folder, and compare it with its record. Return the fingerprint of the restored data."""
     point = next((each for each in points.among(repository.snapshots()) if each.record == task.point), None)
     if not point:
@@ -133,7 +133,7 @@ def _compare(restored: listing.Summary, recorded: Mapping[str, Any], unit: str) 
         raise Conflict(f"the restored data differs from its source: {names[0]!r} has {here} {unit} of {there}, with another hash{more}; choose another point")
 
 
-def fingerprint(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
+def fingerprint(task: Task) -> dict[str, Any]:
     if task.method == "mysql":
         return {"items": mysql.dump(task.server, task.scratch(DATA) / mysql.FILE)}
     if task.method == "redis":
@@ -141,4 +141,7 @@ def fingerprint(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
     return {"items": listing.summary(listing.hashed(task.volume if task.method == "files" else task.scratch(DATA)))}
 
 
-STEPS = {"save": save, "restore": restore, "fingerprint": fingerprint}
+def run(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
+    if task.step == "save":
+        return save(task, clock, progress)
+    return restore(task, progress) if task.step == "restore" else fingerprint(task)

@@ -1,0 +1,63 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Code: plugins/module_utils/_backup/files/task.py
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: backup_jobs
+short_description: Ensure a CronJob for each part that restic saves
+version_added: 0.1.0
+author: Slipway maintainers (@slipway)
+description:
+  - Schedules the backups of volumes, buckets, dumps, and each Redis that keeps data. The roles and C(slipway_backups.claims) declare them.
+  - Removes the CronJobs of parts that are gone, and all of them if backups are off. Their points stay in the store.
+options:
+  namespace:
+    description: Namespace that holds the list of the CronJobs. Each CronJob is in the namespace of its data.
+    type: str
+    required: true
+  image:
+    description: Image with restic, from the role C(backup). Without it, there are no CronJobs.
+    type: str
+    default: ""
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.controller]
+attributes:
+  check_mode:
+    description: Creates no repository and no CronJob.
+    support: full
+  diff_mode:
+    description: Shows the changed objects.
+    support: full
+"""
+
+EXAMPLES = r"""
+- name: Ensure the CronJobs
+  slipway.platform.backup_jobs:
+    site: "{{ lookup('slipway.platform.site') }}"
+    namespace: backup
+    image: "{{ backup_result.image }}"
+"""
+
+RETURN = r"""
+backups:
+  description: The claims that the inventory declares, each with C(name), C(kind), C(namespace), C(claim), C(service) and C(dispensable).
+  returned: success
+  type: list
+  elements: dict
+scheduled:
+  description: Names of the parts that have a CronJob.
+  returned: success
+  type: list
+  elements: str
+objects:
+  description: All objects, each with C(kind), C(namespace), C(name) and C(action), as M(slipway.platform.k8s_apply) returns them.
+  returned: success
+  type: list
+  elements: dict
+warnings:
+  description: Warnings about declared claims that do not exist. Ansible shows them too.
+  returned: success
+  type: list
+  elements: str
+"""
