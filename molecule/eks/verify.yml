@@ -11,6 +11,10 @@
     - name: Read the results of the roles
       ansible.builtin.include_tasks: ../shared/results.yml
 
+    - name: Check the resources with the modules of amazon.aws
+      tags: deep
+      ansible.builtin.import_tasks: witness.yml
+
     - name: Check the endpoint, the support status and the subnets
       ansible.builtin.assert:
         that:

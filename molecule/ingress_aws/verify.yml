@@ -3,6 +3,8 @@
 - name: Verify the gateway from outside
   hosts: localhost
   gather_facts: false
+  module_defaults:
+    group/slipway.platform.aws: {region: "{{ molecule_region }}", endpoint_url: "{{ molecule_aws }}"}
   vars:
     __curl: [curl, --silent, --show-error, --max-time, "10", --proxy, "{{ molecule_state.environment.HTTPS_PROXY }}", --cacert, "{{ molecule_state.ca_file }}"]
     __status: [--output, /dev/null, --write-out, "%{http_code} %{redirect_url}"]
@@ -10,6 +12,9 @@
   tasks:
     - name: Read the results of the roles
       ansible.builtin.include_tasks: ../shared/results.yml
+
+    - name: Check the resources with the modules of amazon.aws
+      ansible.builtin.import_tasks: witness.yml
 
     - name: Create a service with a route
       slipway.platform.k8s_apply:

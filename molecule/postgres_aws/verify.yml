@@ -10,6 +10,9 @@
     - name: Read the results of the roles
       ansible.builtin.include_tasks: ../shared/results.yml
 
+    - name: Check the resources with the modules of amazon.aws
+      ansible.builtin.import_tasks: witness.yml
+
     - name: Check that the host is that of RDS
       ansible.builtin.assert:
         that: postgres_aws_result.host is search('^slipway-molecule\..*\.rds\.amazonaws\.com$')

@@ -3,12 +3,17 @@
 - name: Verify the secrets
   hosts: localhost
   gather_facts: false
+  module_defaults:
+    group/slipway.platform.aws: {region: "{{ molecule_region }}", endpoint_url: "{{ molecule_aws }}"}
   vars:
     __kubectl: ["{{ slipway_state_dir }}/bin/kubectl", "--kubeconfig={{ kind_result.kubeconfig }}"]
     __ask: ["{{ ansible_playbook_python }}", "{{ playbook_dir }}/ask.py", "{{ molecule_aws }}", "{{ molecule_region }}"]
   tasks:
     - name: Read the results of the roles
       ansible.builtin.include_tasks: ../shared/results.yml
+
+    - name: Check the resources with the modules of amazon.aws
+      ansible.builtin.import_tasks: witness.yml
 
     - name: Check that only the requested secrets are copied
       ansible.builtin.command:
