@@ -1,7 +1,8 @@
 ---
 # ansible-playbook playbooks/status.yml -i prod [-e strict=true] [-e parts=true]
-# Shows the running versions, here and in promotion_environments, with time, author and health; the releases; rollouts and promotions that wait; and, with
-# parts=true, the resources of each role. With strict=true, the exit status is 2 unless all services are healthy and run the intended version.
+# Shows the running versions, here and in promotion_environments, with time, author and health; the releases; rollouts and promotions that wait; the age
+# of backups and drills; and, with parts=true, the resources of each role.
+# With strict=true, the exit status is 2 unless all services are healthy and run the intended version, and no backup or drill is bad or unknown.
 # The callback slipway.platform.report writes the same as a page: .slipway/<environment>/reports/status.html.
 - name: Show the running versions
   hosts: all
@@ -70,6 +71,11 @@
           problem: "{{ __promotion_ledger.problem or __slipway_rollout.msg | default('') }}"
       register: __promotion_status
 
+    - name: Show the age of the last backups and drill
+      slipway.platform.backup_status:
+        site: "{{ lookup('slipway.platform.site') }}"
+      register: __backup_status
+
     - name: Show who is changing the environment
       slipway.platform.lease:
         home: "{{ slipway.home }}"
@@ -88,5 +94,12 @@
       ansible.builtin.assert:
         that: __promotion_status.as_intended == 'yes' and __promotion_status.healthy == 'yes'
         fail_msg: "do all pods run the intended version? {{ __promotion_status.as_intended }}; are all services healthy? {{ __promotion_status.healthy }}"
+        quiet: true
+      when: strict | default(false) | bool
+
+    - name: Check that no backup or drill is bad or unknown
+      ansible.builtin.assert:
+        that: __backup_status.findings | rejectattr('verdict', 'eq', 'not yet') | length == 0
+        fail_msg: a backup or the last drill is bad or unknown; see their table above
         quiet: true
       when: strict | default(false) | bool

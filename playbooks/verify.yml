@@ -1,7 +1,7 @@
 ---
 # ansible-playbook playbooks/verify.yml -i local [-e service=hello] [-e strict=true] [-e rollout=false]
 # Checks every deployed service, or only the given one, and saves the evidence. To check that a release loses no request, it replaces the pods of the
-# service, unless rollout is false.
+# service, unless rollout is false. Then it shows the age of the last backups and drill.
 # Exit status: 2 if a check fails, or with strict=true if the result of an attempted check is UNKNOWN; otherwise 0.
 - name: Verify the services of the environment
   hosts: all
@@ -91,6 +91,12 @@
         msg: no verdict was signed, because a release has not ended and two versions may have answered; complete it, then verify again
       when: promotion_signer is defined and __unfinished
 
+    # Backups belong to the environment, so they are no part of the verdict about an image.
+    - name: Show the age of the last backups and drill
+      slipway.platform.backup_status:
+        site: "{{ lookup('slipway.platform.site') }}"
+      register: __backup_status
+
     - name: Check that nothing failed
       ansible.builtin.assert:
         that:
@@ -101,3 +107,11 @@
       vars:
         # Leave out checks that were not attempted.
         __verdicts: "{{ __evidence.results | map(attribute='checks') | flatten | selectattr('asked') | map(attribute='verdict') }}"
+
+    - name: Check that no backup or drill is bad
+      ansible.builtin.assert:
+        that: __backup_status.findings | selectattr('verdict', 'in', __failing) | length == 0
+        fail_msg: "a backup or the last drill is {{ __failing | join(' or ') }}; see their table above"
+        quiet: true
+      vars:
+        __failing: "{{ ['bad', 'unknown'] if strict | default(false) | bool else ['bad'] }}"

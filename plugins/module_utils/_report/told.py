@@ -28,6 +28,12 @@ def _evidence(result: Result) -> Iterator[Judged]:
             yield Judged(one["subject"], one["check"], Verdict.GOOD, one["claim"])
 
 
+def _backups(result: Result) -> Iterator[Judged]:
+    for one in result["checks"]:
+        if one["verdict"] == Verdict.GOOD:
+            yield Judged(one["subject"], one["check"], Verdict.GOOD, one["reason"])
+
+
 def _gates(result: Result) -> Iterator[Judged]:
     for one in result["plan"]["verdicts"]:
         if one["outcome"] == "allow":
@@ -44,6 +50,7 @@ def _rollouts(result: Result) -> Iterator[Judged]:
 
 
 _GOOD: Mapping[str, Callable[[Result], Iterator[Judged]]] = {
+    "backup_status": _backups,
     "certificate_expiry_info": _certificates,
     "evidence": _evidence,
     "promotion_plan": _gates,

@@ -1,0 +1,89 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module backup_status. It reports what it can't read as unknown, and still shows the rest."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils import _table
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Site, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Given, Objectives
+from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._backup.status import judge
+from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._findings import Finding, Verdict, attention
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
+from ansible_collections.slipway.platform.plugins.module_utils._promotion import drills
+from ansible_collections.slipway.platform.plugins.module_utils._sign.dsse import Trust
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
+
+_BACKUP, _DRILL = "last backup", "last drill"
+
+
+@dataclass(frozen=True)
+class Result:
+    """``checks``: ``{subject, check, verdict, reason}`` of each part and of the drill."""
+
+    checks: list[dict[str, str]]
+    findings: list[dict[str, Any]]
+    changed: bool = False
+
+
+def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    option = params["site"]
+    if not option["backups"]:
+        progress(f"This environment has no backups; {NAME} in its inventory turns them on")
+        return Result([], [])
+    objectives, environment = Given.of(option["backups"]).settings.objectives, option["state"]["environment"]
+    began = None
+    try:
+        site = site_of(option, progress)
+        began = _began(site)
+        found = list(_parts(site, objectives, began))
+    except SlipwayError as error:
+        found = [_finding(environment, _BACKUP, (Verdict.UNKNOWN, error.message))]
+    found.append(_finding(environment, _DRILL, _drill(option["state"], objectives, began)))
+    for line in _lines(found):
+        progress(line)
+    return Result([{"subject": one.subject, "check": one.check, "verdict": str(one.verdict), "reason": one.reason} for one in found], attention(found))
+
+
+def _began(site: Site) -> datetime:
+    for history in site.store.histories():
+        if history.name == site.store.history:
+            began: datetime = history.began
+            return began
+    raise NotFound(f"the cluster saves nothing to {site.store.location} yet; run site.yml")
+
+
+def _parts(site: Site, objectives: Objectives, began: datetime) -> Iterator[Finding]:
+    for kind, parts in by_kind(declared(site.results), site):
+        try:
+            judged = [judge.backup(kept, objectives, began, utc_now()) for kept in kind.kept(parts)]
+        except SlipwayError as error:
+            judged = [(Verdict.UNKNOWN, error.message)] * len(parts)
+        yield from (_finding(part.name, _BACKUP, each) for part, each in zip(parts, judged, strict=True))
+
+
+def _drill(state: Mapping[str, Any], objectives: Objectives, began: datetime | None) -> judge.Judged:
+    try:
+        store = Store.of(state)
+        if store is None:
+            return Verdict.UNKNOWN, "its cluster keeps the drills, and this run has no kubeconfig for it"
+        found = drills.read(store, Trust({}))
+    except SlipwayError as error:
+        return Verdict.UNKNOWN, error.message
+    return judge.drill(found[-1] if found else None, objectives, began, utc_now())
+
+
+def _finding(subject: str, check: str, judged: judge.Judged) -> Finding:
+    return Finding(subject, check, judged[0], printable(" ".join(judged[1].split())), utc_now(), {})
+
+
+def _lines(found: Sequence[Finding]) -> list[str]:
+    return list(_table.lines(("backups", "of", "verdict", "age"), [(one.check, one.subject, str(one.verdict), one.reason) for one in found]))
