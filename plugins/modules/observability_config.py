@@ -48,7 +48,7 @@ options:
     type: dict
     default: {}
   backups:
-    description: The value C(slipway.backups) of playbooks. Unless it is empty, there are alerts on backups and drills, with the limits of its objectives.
+    description: Seconds for C(rpo) and C(drill), as in C(objectives) of the role backup. Unless it is empty, there are alerts on backups and drills.
     type: dict
     default: {}
     version_added: 0.1.0

@@ -4,11 +4,9 @@
 
 from __future__ import annotations
 
-from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Endpoint, Scene, Service
 
 
@@ -27,5 +25,5 @@ def scene(**more: Any) -> Scene:
         Endpoint("mysql", "mysql", "metrics", 9104),
         Endpoint("amqp", "amqp", "metrics", 15692),
     )
-    backups = Objectives(rpo=timedelta(seconds=15), files_rpo=timedelta(hours=1), rto=timedelta(minutes=15))
+    backups = {"rpo": 15, "drill": 7 * 86400}
     return Scene("local", "hello", "observability", services, endpoints, 5000, ("hello.localhost",), "gateway.ingress.svc:8443", backups)

@@ -151,7 +151,7 @@ def span(time: timedelta) -> str:
 def exact(time: timedelta) -> str:
     """Format a measured duration, rounded up to the second, so that one above a limit never reads like the limit: ``1 min 5 s``."""
     minutes, seconds = divmod(math.ceil(time.total_seconds()), 60)
-    return " ".join(filter(None, (minutes and span(timedelta(minutes=minutes)), seconds and f"{seconds} s"))) or "0 s"
+    return " ".join(filter(None, (span(timedelta(minutes=minutes)) if minutes else "", f"{seconds} s" if seconds else ""))) or "0 s"
 
 
 def short(digest: str) -> str:

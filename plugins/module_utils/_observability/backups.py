@@ -7,9 +7,9 @@ The figures of PostgreSQL come from its exporter. Those of jobs and drills come 
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._observability.alert import PAGE, TICKET, Rule, alert
 
 FIGURES = ("slipway_backup_", "slipway_drill_")
@@ -21,10 +21,11 @@ _ARCHIVED, _SAVED, _DUE = (f"slipway_backup_{name}_timestamp_seconds" for name i
 _SMALL = 1 << 20  # bytes: below this, sizes double and halve in normal use
 
 
-def group(objectives: Objectives) -> dict[str, Any]:
+def group(objectives: Mapping[str, int]) -> dict[str, Any]:
+    """Create the rules. ``objectives``: seconds for ``rpo`` and ``drill``."""
     # The age at the time of the scrape: the pause between two scrapes is as long as a short RPO.
-    behind = f"timestamp({_ARCHIVED}) - {_ARCHIVED} > {objectives.rpo.total_seconds():.0f}"
-    return {"name": "backups", "rules": [*_log(behind), *_age(), *_content(), *_drills(int(objectives.drill.total_seconds()))]}
+    behind = f"timestamp({_ARCHIVED}) - {_ARCHIVED} > {objectives['rpo']}"
+    return {"name": "backups", "rules": [*_log(behind), *_age(), *_content(), *_drills(objectives["drill"])]}
 
 
 def _log(behind: str) -> list[Rule]:

@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._score.network import METRICS_PORT
@@ -60,7 +59,8 @@ class Scene:
     hostnames: tuple[str, ...] = ()
     """Host names to probe at ``gateway``, an address inside the cluster."""
     gateway: str = ""
-    backups: Objectives | None = None
+    backups: Mapping[str, int] | None = None
+    """Seconds for ``rpo`` and ``drill``, if the environment has backups."""
 
 
 def scene(params: Mapping[str, Any]) -> Scene:
@@ -80,8 +80,15 @@ def scene(params: Mapping[str, Any]) -> Scene:
         sample_limit=params["sample_limit"],
         hostnames=tuple(params["hostnames"]),
         gateway=params["gateway_address"],
-        backups=Given.of(params["backups"]).settings.objectives if params.get("backups") else None,
+        backups=_backups(params["backups"]) if params.get("backups") else None,
     )
+
+
+def _backups(objectives: Mapping[str, Any]) -> dict[str, int]:
+    for name in ("rpo", "drill"):
+        if not isinstance(objectives.get(name), int) or objectives[name] < 1:
+            raise InvalidInput(f"backups.{name}: is not a number of seconds; pass `objectives` of the result of the role backup")
+    return {name: objectives[name] for name in ("rpo", "drill")}
 
 
 def services(found: Mapping[str, Any]) -> tuple[Service, ...]:

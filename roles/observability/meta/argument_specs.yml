@@ -68,7 +68,7 @@ argument_specs:
         type: dict
         default: {}
       observability_backups:
-        description: The value C(slipway.backups) of playbooks. Unless it is empty, there are alerts on backups and drills.
+        description: C(objectives) of the result of the role backup. Unless it is empty, there are alerts on backups and drills.
         type: dict
         default: {}
         version_added: 0.1.0

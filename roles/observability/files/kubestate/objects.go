@@ -45,7 +45,9 @@ type containerStatus struct {
 	Name, Image, ImageID, ContainerID string
 	RestartCount                      int32
 	Ready                             bool
-	State, LastState                  struct{ Running, Waiting, Terminated *struct{ Reason, Message string } }
+	State, LastState                  struct {
+		Running, Waiting, Terminated *struct{ Reason, Message string }
+	}
 }
 
 type node struct {
