@@ -169,8 +169,8 @@ class Kind(Protocol):
     def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """Save now, and return when the point is in the store. ``quick``: with an archived log, only name the moment. ``prove``: add fingerprints."""
 
-    def kept(self, parts: Sequence[Part]) -> list[Kept]:
-        """Ask the store. A span ends as late as possible: if the live server answers, let it archive its log first."""
+    def kept(self, parts: Sequence[Part], *, flush: bool = True) -> list[Kept]:
+        """Ask the store. A span ends as late as possible: if the live server answers, let it archive its log first, unless ``flush`` is off."""
 
     def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
         """Restore from the store alone, beside the live data or into ``namespace``, which exists. No service can read the copy, and it saves nothing.

@@ -37,6 +37,7 @@ VARIABLE: dict[str, Any] = {
             "options": {name: {"type": "str", "default": text} for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"), ("drill", "7d"))},
         },
         "standby": {"type": "dict", "options": _texts("region")},
+        "drill": {"type": "dict", "options": {"skip_start": {"type": "list", "elements": "str"}}},
         "claims": {
             "type": "list",
             "elements": "dict",
@@ -115,7 +116,7 @@ class Claim:
 
 @dataclass(frozen=True)
 class Settings:
-    """``recipients``: files with public keys, each named after its person."""
+    """``recipients``: files with public keys, each named after its person. ``skip_start``: services that a drill does not start."""
 
     store: Folder | Bucket
     recipients: tuple[Path, ...]
@@ -123,6 +124,7 @@ class Settings:
     objectives: Objectives
     standby_region: str = ""
     claims: tuple[Claim, ...] = ()
+    skip_start: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -167,7 +169,8 @@ def read(value: Any, environment: str, project_dir: Path) -> Settings:
         raise InvalidInput(f"{NAME}.recipients is empty, so nobody could open the backups: list files with public keys, such as [keys/ada.pub]")
     standby = given["standby"]["region"]
     claims = tuple(_claim(Claim(**each), f"{NAME}.claims[{number}]") for number, each in enumerate(given["claims"]))
-    return Settings(store, recipients, keep, objectives, standby and _formed(standby, _REGION, f"{NAME}.standby.region"), claims)
+    region = standby and _formed(standby, _REGION, f"{NAME}.standby.region")
+    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]))
 
 
 def _claim(claim: Claim, where: str) -> Claim:

@@ -101,12 +101,17 @@ def _lease(home: Home, store: Store | None) -> leases.Lease:
     return leases.Lease(store.client, home.namespace, f"slipway-{home.lease or home.environment}", Clock())
 
 
-def _look(home: Home, store: Store, progress: Progress) -> Held:
+def changing(home: Home, store: Store | None) -> str:
+    """Describe the run that has the Lease now; "" if none has."""
     found = _lease(home, store)
     seen = found.read()
+    return leases.describe(seen) if seen and leases.holder(seen) and not leases.expired(seen, found.clock.now()) else ""
+
+
+def _look(home: Home, store: Store, progress: Progress) -> Held:
     lines = consents.recorded(store)[-_SHOWN_CHANGES:] + leases.takeovers(store)[-_SHOWN_TAKEOVERS:]
-    if seen and leases.holder(seen) and not leases.expired(seen, found.clock.now()):
-        lines.append(f"a run is changing the environment, and has its Lease: {leases.describe(seen)}")
+    if run := changing(home, store):
+        lines.append(f"a run is changing the environment, and has its Lease: {run}")
     for line in lines:
         progress(line)
     return Held(lines=lines)
