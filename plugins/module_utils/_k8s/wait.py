@@ -24,6 +24,7 @@ DIAGNOSIS_SECONDS = 1.5
 HEARTBEAT_SECONDS = 15.0
 OUTAGE_SECONDS = 15.0
 """Time for which the API server may be away. Its restart is no reason to abandon a release."""
+_BINDING_SECONDS = 120
 _RUNS_PODS = {"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "Pod"}
 _POD, _EVENT, _REPLICA_SET = (BUILT_IN[key] for key in (("", "v1", "Pod"), ("", "v1", "Event"), ("apps", "v1", "ReplicaSet")))
 
@@ -70,6 +71,20 @@ def until_ready(client: Client, targets: Iterable[Target], selector: str, progre
             line, spoken = text, answered
             progress(Passing(text))
     return list(latest.values())
+
+
+def until_bound(client: Client, namespace: str, name: str) -> None:
+    """Wait until a claim has the volume that is reserved for it.
+
+    If both are new, the controller's first attempt often fails. It tries again when the claim changes, or else after 15 seconds.
+    """
+    kind, deadline = BUILT_IN["", "v1", "PersistentVolumeClaim"], client.clock() + _BINDING_SECONDS
+    while ((client.get(kind, namespace, name) or {}).get("status") or {}).get("phase") == "Pending":
+        if client.clock() > deadline:
+            raise NotReady(f"the claim {namespace}/{name} did not get its volume within {_BINDING_SECONDS} s: kubectl describe tells why")
+        client.sleep(POLL_SECONDS)
+        for value in ("true", None):
+            client.merge(kind, namespace, name, {"metadata": {"annotations": {"slipway.platform/waiting": value}}})
 
 
 def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], scene: Scene, seen: dict[tuple[str, ...], float]) -> None:

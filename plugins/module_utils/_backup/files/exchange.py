@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.files.job
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.manifests import short
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, Conflict, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import MANAGER, Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
@@ -155,9 +155,9 @@ def _confirm(jobs: Jobs, claim: Object) -> None:
     """Wait until the claim has its volume. Give its fields back to their earlier managers, whose next change would otherwise be a conflict."""
     metadata, volume = claim["metadata"], claim["spec"]["volumeName"]
     place = (CLAIM, metadata["namespace"], metadata["name"])
+    wait.until_bound(jobs.client, *place[1:])
     found = jobs.client.merge(*place, {"metadata": {key: metadata[key] for key in ("labels", "annotations") if metadata.get(key)}})
-    if found["spec"].get("volumeName", volume) != volume:
+    if found["spec"].get("volumeName") != volume or found["status"]["phase"] != "Bound":
         raise Conflict(f"somebody made the claim {metadata['name']} with another volume; the data is safe on {volume}: delete that claim, and try again")
-    jobs.until_ready(found)
     if metadata.get("managedFields"):
         jobs.client.merge(*place, {"metadata": {"managedFields": metadata["managedFields"]}})

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.parts imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, CommandFailed, Conflict, NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, wait
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
@@ -50,16 +50,15 @@ class Jobs:
 
     def scheduled(self, part: Part, source: Source, check_mode: bool = False) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
-        work = self._saving(_scheduled_name(part), part, source, "", check_mode)
+        work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
         return [*manifests.needed(work), manifests.cron_job(work, self.site.store.given.settings.objectives.files_rpo)], bool(
             work.access and work.access.changed
         )
 
     def save(self, part: Part, source: Source, name: str) -> Point:
         """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
-        work = self._saving(f"{_scheduled_name(part)}-{secrets.token_hex(3)}", part, source, name)
-        selector = ",".join(map("=".join, manifests.saving(part.name).items()))
-        self.until_none(lambda: [each for each in needs.live(self.client, part.namespace, [POD], selector) if each["spec"].get("nodeName")], manifests.SECONDS)
+        work = self._work_to_save(f"{_scheduled_name(part)}-{secrets.token_hex(3)}", part, source, name)
+        self.until_none(lambda: [each for each in needs.live(self.client, part.namespace, [POD], _saving(part)) if each["spec"].get("nodeName")], manifests.SECONDS)
         # As a Job of the CronJob, it counts as its last success or failure.
         made = self._run(work, self.client.get(CRON_JOB, part.namespace, _scheduled_name(part)))["point"]
         return next(point for point in self.points(part) if point.id == made)
@@ -74,6 +73,16 @@ class Jobs:
         text = self._restic(part).run("dump", "--no-lock", point.id, f"/{points.RECORD}/{steps.SUMMARY}").stdout
         found: Mapping[str, Any] = read_json(text, f"the record of {part.name}", KEPT)
         return found
+
+    def last_failure(self, part: Part) -> str:
+        """Return the error of the part's newest backup that has ended; empty if it succeeded."""
+        ended = [(ready.verdict(each), each["metadata"]) for each in self.client.find(JOB, part.namespace, _saving(part))]
+        ended = [(verdict, job) for verdict, job in ended if verdict.state != "waiting"]
+        verdict, job = max(ended, key=lambda each: each[1]["creationTimestamp"], default=(ready.READY, {}))
+        if verdict.state != "failed":
+            return ""
+        said = self._result(part.namespace, job["name"]).get("error")
+        return str(said or f"kubectl describe job --namespace={part.namespace} {job['name']} tells why")
 
     def fetch(self, part: Part, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
         """Restore a point, compare it with the hashes from its source, and run ``source.after``. Return ``items``, the fingerprint."""
@@ -112,7 +121,7 @@ class Jobs:
     def _restic(self, part: Part) -> Restic:
         return Restic.of(self.site.store, repository(part), self.site.progress)
 
-    def _saving(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
+    def _work_to_save(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
         keep = self.site.store.given.settings.keep.total_seconds()
         task = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
         return self._work(job, part.namespace, part, source, task, access.grant(self.site.store, part.namespace, repository(part), check_mode=check_mode))
@@ -135,26 +144,26 @@ class Jobs:
         try:
             self.until_ready(self.client.merge(JOB, work.namespace, work.name, {"spec": {"suspend": False}}))
         except NotReady:
-            said = self._result(work)
+            said = self._result(work.namespace, work.name)
             if not said:  # the pod is stuck, and must not start when nobody expects it
                 self.client.delete(JOB, work.namespace, work.name)
             if "error" not in said:
                 raise
             raise (Conflict if said["empty"] else CommandFailed)(f"{work.part}: {said['error']}", empty=said["empty"]) from None
-        if not (result := self._result(work)):
+        if not (result := self._result(work.namespace, work.name)):
             raise NotFound(f"the Job {work.namespace}/{work.name} has ended, but its log is gone: run the command again")
         if not cron_job:
             self._remove(work.namespace, work.name)
         return result
 
-    def _result(self, work: Work) -> Mapping[str, Any]:
-        for pod in self.client.find(POD, work.namespace, f"{RUN}={work.name}"):
+    def _result(self, namespace: str, job: str) -> Mapping[str, Any]:
+        for pod in self.client.find(POD, namespace, f"job-name={job}"):
             statuses = (*pod["status"].get("initContainerStatuses", ()), *pod["status"].get("containerStatuses", ()))
             if any(each["name"] == CONTAINER and "terminated" in each["state"] for each in statuses):
                 # The node splits long lines, and counts the pieces as lines.
-                last = self.client.output(work.namespace, pod["metadata"]["name"], CONTAINER, KEPT.size).splitlines()[-1:]
+                last = self.client.output(namespace, pod["metadata"]["name"], CONTAINER, KEPT.size).splitlines()[-1:]
                 if last and last[0].startswith(b"{"):
-                    found: Mapping[str, Any] = read_json(last[0], f"the result of {work.name}", KEPT)
+                    found: Mapping[str, Any] = read_json(last[0], f"the result of {job}", KEPT)
                     return found
         return {}
 
@@ -165,6 +174,10 @@ class Jobs:
 
 def _scheduled_name(part: Part) -> str:
     return short(f"backup-{part.name}", 52)  # the limit for a CronJob
+
+
+def _saving(part: Part) -> str:
+    return ",".join(map("=".join, manifests.saving(part.name).items()))
 
 
 def _name(part: Part, label: str) -> str:

@@ -91,9 +91,10 @@ class Volume:
             return fingerprint_of(restored["items"])
         return self.jobs.fingerprint(part, self._on_copy(part, copy.label, namespace, restored.get("identity", {})), copy.label, namespace)
 
-    def check(self, part: Part, copy: Copy) -> list[str]:  # noqa: ARG002 - the protocol names them
-        """The restore has read and compared every byte, and MariaDB has built its indexes anew."""
-        return []
+    def check(self, part: Part, copy: Copy) -> list[str]:
+        """The restore has read and compared every byte. A drill, whose copy is in another namespace, also asks whether saving still works."""
+        failure = self.jobs.last_failure(part) if copy.namespace else ""
+        return [f"its last backup failed: {failure}"] if failure else []
 
     def swap(self, part: Part, label: str, keep_as: str) -> None:
         copy = self.jobs.client.get(CLAIM, part.namespace, exchange.name_of(part, label))

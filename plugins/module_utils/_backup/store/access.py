@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.store imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, cluster
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import ownership
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import ownership, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import MANAGER, Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import CERTIFICATES, read_text
@@ -223,6 +223,8 @@ def _ensure(client: Client, wanted: Object, check_mode: bool) -> bool:
         return False
     if not check_mode:
         client.apply(kind, wanted, force=True)
+        if kind == _CLAIM:  # until then, no node takes a pod that uses it
+            wait.until_bound(client, wanted["metadata"]["namespace"], name)
     return True
 
 

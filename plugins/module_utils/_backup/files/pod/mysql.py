@@ -51,7 +51,7 @@ def summary(lines: Iterable[bytes]) -> listing.Summary:
     tables: dict[bytes, tuple[int, int]] = {}
     table, line = None, b""
     for line in lines:
-        if table is None and (begun := _TABLE.fullmatch(line)):
+        if begun := _TABLE.fullmatch(line):
             tables[table := begun[1]] = (0, 0)
         elif line == b"UNLOCK TABLES;\n":
             table = None

@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 
 FILES, SUMMARY = "files.jsonl", "summary.json"
 """In a record: the listing of the source; its fingerprint, and the shape of its claim."""
+_PASSES = 3
 _MAPPED = timedelta(minutes=5)
 """The kernel notes a write to a mapped file only when the page is clean again, which takes about 30 seconds."""
 
@@ -69,25 +70,29 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
 
 
 def _save_data(task: Task, last: Saved | None, clock: Clock, progress: Progress) -> Saved:
-    began, live = clock.now(), task.method == "files"
+    at, live = clock.now(), task.method == "files"
     source = task.volume if live else task.scratch(DATA)
     tables = mysql.dump(task.server, source / mysql.FILE) if task.method == "mysql" else None
     used = redis.copy(task.volume, source) if task.method == "redis" else tables != {}
-    before, record = task.scratch("before") / FILES, task.scratch(RECORD)
+    before, after = task.scratch("before") / FILES, task.scratch(RECORD) / FILES
     known = _known(task, last) if live else None
-    listing.write(before, listing.hashed(source, listing.read(known) if known else ()))
-    entries = sum(not entry.folder for entry in listing.read(before)) if used else 0
-    if not entries and last and last.entries and not task.may_be_empty:
-        raise _empty(last.at)
-    data = repository.save(source, [DATA], last.data if last and known else "")
-    # A volume is read over some time. With the end as its moment, a point holds nothing that was written after that moment.
-    at = clock.now() if live else began
-    listing.write(record / FILES, listing.settled(source, listing.read(before), int((began - _MAPPED).timestamp() * 1e9)) if live else listing.read(before))
-    if moving := sum(entry.hash == listing.MOVING and not entry.folder for entry in listing.read(record / FILES)):
+    data, since = last.data if last and known else "", int((at - _MAPPED).timestamp() * 1e9)
+    # A pass in which nothing changed shows one moment. A further pass reads only what changed, so it is short and more likely to be undisturbed.
+    for _ in range(_PASSES):
+        listing.write(before, listing.hashed(source, listing.read(known) if known else ()))
+        entries = sum(not entry.folder for entry in listing.read(before)) if used else 0
+        if not entries and last and last.entries and not task.may_be_empty:
+            raise _empty(last.at)
+        data = repository.save(source, [DATA], data)
+        at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
+        listing.write(known := after, listing.settled(source, listing.read(before), since) if live else listing.read(before))
+        if not (moving := sum(entry.hash == listing.MOVING and not entry.folder for entry in listing.read(after))):
+            break
+    else:
         progress(f"{moving} of {entries} files changed during the save: the point has them as restic read them, and no hash of them")
-    items = listing.summary(listing.read(record / FILES)) if tables is None else tables
-    (record / SUMMARY).write_text(json.dumps({"items": items, "claim": task.claim, "moving": moving}))
-    return Saved("", data, at, task.name, entries, sum(entry.size for entry in listing.read(before)))
+    items = listing.summary(listing.read(after)) if tables is None else tables
+    after.with_name(SUMMARY).write_text(json.dumps({"items": items, "claim": task.claim, "moving": moving}))
+    return Saved("", data, at, task.name, entries, sum(entry.size for entry in listing.read(after)))
 
 
 def _known(task: Task, last: Saved | None) -> Path | None:
