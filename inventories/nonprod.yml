@@ -44,6 +44,13 @@ registry_pull_accounts: ["444455556666"]
 # IAM roles of people who approve promotions to production. Approvals are attached to the images here, before production has them.
 registry_approvers: []
 
+# Backups go to a bucket of this account in another region (docs/backups.md).
+slipway_backups:
+  store: {bucket: "slipway-{{ aws_account_id }}-{{ slipway_environment }}-backups", region: eu-west-1}
+  recipients: [] # fill in: the public keys of people, such as [inventories/keys/ada.age.pub]
+  keep: 7d
+  objectives: {rpo: 10m, rto: 1h} # the log of RDS is up to 5 minutes behind
+
 ansible_python_interpreter: "{{ ansible_playbook_python }}"
 slipway_project_dir: "{{ inventory_dir | realpath | dirname | dirname }}"
 slipway_state_dir: "{{ slipway_project_dir }}/.slipway/{{ slipway_environment }}"

@@ -194,6 +194,16 @@
     - name: Remove what no revision needs any more
       ansible.builtin.import_tasks: tasks/unused.yml
 
+    - name: Ensure the backups of what the version has added
+      ansible.builtin.include_tasks: tasks/backup.yml
+      when: __promotion_provisions
+
+    - name: Save the result of that role
+      ansible.builtin.include_tasks: tasks/end.yml
+      vars:
+        slipway_results: [backup_result]
+      when: __promotion_provisions and slipway.backups | length > 0
+
     - name: Name the data that no service uses
       ansible.builtin.import_tasks: tasks/unused_data.yml
 

@@ -26,7 +26,7 @@ from simulator.answers import Answer
 from simulator.backend import Backend, World
 from simulator.backends import BACKENDS
 from simulator.clock import Clock, ScaledClock
-from simulator.corrections import region
+from simulator.corrections import region, s3
 from simulator.corrections.sts import USER
 from simulator.deviations import Deviation, known
 from simulator.eks import backend as eks
@@ -173,6 +173,7 @@ class Simulator:
         try:
             environ = self._for_backends(account, request)
             answer = self._by_own(own, environ) if own else self._by_moto(environ)
+            answer = s3.corrected(found.name, answer) if found.service == "s3" else answer
         except NotImplementedError:
             answer = None
         except Exception as error:

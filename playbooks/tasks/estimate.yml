@@ -8,11 +8,15 @@
     cluster: "{{ __slipway_estimated_cluster if cluster_provider == 'eks' else omit }}"
     database: "{{ __slipway_estimated_database if postgres_provider == 'rds' else omit }}"
     load_balancer: "{{ (ingress_aws | default({})).scheme | default('internet-facing') if ingress_provider == 'aws' else 'none' }}"
-    secrets: "{{ (slipway_secrets + __slipway_score.resources.secret) | length if secrets_provider == 'aws' else 0 }}"
+    secrets: "{{ (slipway_secrets + __slipway_score.resources.secret) | length + (slipway.backups | length > 0) if secrets_provider == 'aws' else 0 }}"
     registry: "{{ registry_provider == 'ecr' }}"
     metrics: "{{ slipway.observability_profile != 'off' and cluster_provider == 'eks' }}"
+    backups:
+      bucket_region: "{{ '' if __slipway_estimated_store.endpoint is defined else __slipway_estimated_store.region | default('') }}"
+      standby_region: "{{ slipway_backups.standby.region | default('') }}"
   register: __slipway_estimate
   vars:
+    __slipway_estimated_store: "{{ slipway_backups.store | default({}, true) }}"
     __slipway_estimated_pods:
       gateway: "{{ ingress_replicas | default(2) if ingress_provider == 'local' else 0 }}"
       postgres: "{{ (postgres_provider == 'local') | int }}"

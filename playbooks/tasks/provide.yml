@@ -30,7 +30,8 @@
 - name: Save the results of the roles
   ansible.builtin.import_tasks: end.yml
   vars:
-    slipway_results: [registry_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result]
+    slipway_results:
+      [registry_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result, backup_result]
 
 - name: Record the applied settings
   ansible.builtin.import_tasks: applied.yml

@@ -117,6 +117,19 @@ options:
     description: Whether CloudWatch stores the metrics of the cluster.
     type: bool
     default: false
+  backups:
+    description: Places of the backups, which are paid by use.
+    type: dict
+    version_added: 0.1.0
+    suboptions:
+      bucket_region:
+        description: Region of the store's bucket; empty if it is not in AWS.
+        type: str
+        default: ""
+      standby_region:
+        description: Region to which RDS replicates its backups.
+        type: str
+        default: ""
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

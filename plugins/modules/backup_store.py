@@ -16,9 +16,11 @@ description:
 extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller]
 options:
   state:
-    description: V(checked) only looks for those errors, and needs no cluster.
+    description:
+      - V(checked) only looks for those errors, and needs no cluster.
+      - V(left) removes the environment's IAM roles, and the password in Secrets Manager. Nothing removes a store.
     type: str
-    choices: [present, checked]
+    choices: [present, checked, left]
     default: present
   history:
     description: History that the cluster writes to from now on, or V(new). If empty, the cluster keeps its own.
@@ -44,6 +46,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+bucket:
+  description: Settings for M(amazon.aws.s3_bucket). Empty unless the store is a bucket of AWS that this run can and should manage.
+  returned: if O(state=checked)
+  type: dict
 location:
   description: Folder or address of the store.
   returned: if O(state=present)
@@ -72,7 +78,7 @@ changes:
   type: list
   elements: str
 warnings:
-  description: A warning about removed recipients. Ansible shows it too.
+  description: Warnings about recipients and the bucket's lock. Ansible shows them too.
   returned: if O(state=present)
   type: list
   elements: str

@@ -34,6 +34,12 @@
           store_account: "{{ __backups.store.account | default('') | string }}"
           store_profile: "{{ __backups.store.profile | default('') }}"
 
+    - name: Write the settings of the backups
+      ansible.builtin.copy:
+        content: "{{ slipway_backups | default({}) | to_nice_json }}"
+        dest: "{{ rehearsal_around }}/backups.json"
+        mode: "0644"
+
     - name: Ensure the certificates of the registry
       slipway.platform.local_ca:
         path: "{{ __tls }}"

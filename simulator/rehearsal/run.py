@@ -21,7 +21,7 @@ from typing import Any
 
 from simulator import files, playbook
 from simulator.permissions import Permissions
-from simulator.rehearsal import account, facts, lock, process, report, resolver, role
+from simulator.rehearsal import account, backups, facts, lock, process, report, resolver, role
 from simulator.rehearsal.facts import Folders, RehearsalError
 from simulator.world.parts import Part
 
@@ -145,6 +145,7 @@ class Rehearsal:
     def _play(self, wanted: Wanted, environment: Mapping[str, str]) -> playbook.Ran:
         """Run the playbook as a user would, but with a separate state folder, so that the real environment's folder stays untouched."""
         ours = {"slipway_state_dir": str(self.folders.state), "eks_api_reachable": not self.outside}
+        ours |= backups.variables(self.folders.around, facts.read(self.folders.facts).region)
         argv = [f"--inventory={self.folders.inventory}", "--extra-vars", json.dumps(ours)]
         own = {name: value for name, value in os.environ.items() if not name.upper().startswith(_USERS_OWN)}
         return playbook.run(self.folders.checkout, wanted.playbook, [*argv, *wanted.arguments], {**own, **environment}, self.folders.record)

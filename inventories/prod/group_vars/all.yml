@@ -61,6 +61,19 @@ postgres_maintenance_window: sun:02:00-sun:03:00
 postgres_backup_window: 00:30-01:30
 postgres_log_retention_days: 365
 
+# Backups go to another account and region, where nobody can delete them for 14 days (docs/backups.md).
+slipway_backups:
+  store:
+    bucket: "slipway-{{ aws_account_id }}-prod-backups"
+    region: eu-west-1
+    account: "777788889999" # fill in: the account that keeps the backups
+    profile: backups # fill in: your profile for that account; only the run that creates the bucket needs it
+    lock: 14d
+  recipients: [] # fill in: the public keys of at least two people, such as [inventories/keys/ada.age.pub, inventories/keys/bob.age.pub]
+  keep: 35d
+  objectives: {rpo: 10m, rto: 1h} # the log of RDS is up to 5 minutes behind
+  standby: {region: eu-west-1}
+
 # The hosted zone of slipway_domain. The domain's owner has to delegate it once. The load balancer costs about $20 a month.
 ingress_aws: {zone: example.com}
 

@@ -74,6 +74,14 @@
     secrets_operator_namespace: "{{ slipway.namespaces.operator }}"
     secrets_recovery_days: "{{ 0 if __teardown_purge else 30 }}"
 
+- name: Remove the access to the backups
+  ansible.builtin.include_role:
+    name: slipway.platform.backup
+    tasks_from: absent
+  vars:
+    backup_settings: "{{ slipway.backups }}"
+  when: slipway.backups | length > 0
+
 - name: Remove the databases
   ansible.builtin.include_role:
     name: slipway.platform.postgres

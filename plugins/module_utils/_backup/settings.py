@@ -143,6 +143,7 @@ class Given:
     kubeconfig: str = ""
     embedded: str = ""
     eks: str = ""
+    postgres_provider: str = ""
     aws: Mapping[str, str] = field(default_factory=dict)
     secrets: Mapping[str, Any] = field(default_factory=dict)
     key: str = ""
@@ -164,9 +165,7 @@ def read(value: Any, environment: str, project_dir: Path) -> Settings:
     store = _store(given["store"], environment, project_dir)
     objectives = Objectives(**{name: period(text, f"{NAME}.objectives.{name}") for name, text in given["objectives"].items()})
     keep = _days(given["keep"], f"{NAME}.keep")
-    recipients = tuple(project_dir / Path(each).expanduser() for each in given["recipients"])
-    if isinstance(store, Bucket) and not recipients:
-        raise InvalidInput(f"{NAME}.recipients is empty, so nobody could open the backups: list files with public keys, such as [keys/ada.pub]")
+    recipients = tuple(_path(each, project_dir, f"{NAME}.recipients") for each in given["recipients"])
     standby = given["standby"]["region"]
     claims = tuple(_claim(Claim(**each), f"{NAME}.claims[{number}]") for number, each in enumerate(given["claims"]))
     region = standby and _formed(standby, _REGION, f"{NAME}.standby.region")
@@ -225,7 +224,7 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
             raise InvalidInput(f"{where}.{other[0]} belongs to a bucket: add bucket, or remove {other[0]}")
         if "://" in given["path"]:
             raise InvalidInput(f"{where}.path is an address: write a folder of this machine, or use bucket and endpoint")
-        return Folder((project_dir / Path(given["path"] or f"{FOLDER}/{environment}").expanduser()).resolve())
+        return Folder(_path(given["path"] or f"{FOLDER}/{environment}", project_dir, f"{where}.path").resolve())
     if given["path"]:
         raise InvalidInput(f"{where} has both path and bucket: remove one. For a folder in the bucket, write prefix")
     texts = {name: given[name] and _formed(given[name], form, f"{where}.{name}") for name, form in _FORMS.items()}
@@ -236,9 +235,18 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
         profile=given["profile"],
         lock=_days(given["lock"], f"{where}.lock") if given["lock"] else None,
         endpoint=endpoint,
-        ca_file=project_dir / Path(given["ca_file"]).expanduser() if given["ca_file"] else None,
+        ca_file=_path(given["ca_file"], project_dir, f"{where}.ca_file") if given["ca_file"] else None,
         **texts,
     )
+
+
+def _path(text: str, project_dir: Path, where: str) -> Path:
+    """Return an absolute path. A wrong text is not quoted, because it may be a key that was written in place of its file."""
+    if re.match("age1[0-9a-z]{50}|ssh-\\S+ |AGE-SECRET", text):
+        raise InvalidInput(f"{where} has a key itself: put the public key into a file that is named after its person, and write the file's path")
+    if not re.fullmatch(r"[^\x00-\x1f]{1,1000}", text) or (text.startswith("~") and text.partition("/")[0] != "~") or Path(text) == Path("/"):
+        raise InvalidInput(f"{where} is no path: write an absolute one, or one that begins with ~/ or in the project")
+    return project_dir / Path(text).expanduser()
 
 
 def _endpoint(given: Mapping[str, str], where: str) -> str:

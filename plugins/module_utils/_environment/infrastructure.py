@@ -29,6 +29,7 @@ _VARIABLES = {
     ),
     "secrets": ("slipway_secrets",),
     "charts": ("slipway_charts",),
+    "backup": ("slipway_backups",),
 }
 _PLACE = re.compile(r"\w+_(file|dir|path)")
 _FILE = re.compile(r"(\w+_)?file")

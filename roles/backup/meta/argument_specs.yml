@@ -63,6 +63,12 @@ argument_specs:
       backup_settings: *settings
       backup_history: *history
       backup_new_store: *new_store
+  absent:
+    short_description: Remove an environment's access to its store from AWS
+    description:
+      - The store and its backups stay.
+    options:
+      backup_settings: *settings
   image:
     short_description: Build the image with restic
     description:

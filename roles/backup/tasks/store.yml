@@ -1,4 +1,8 @@
 ---
+- name: Ensure the bucket in AWS
+  ansible.builtin.include_tasks: bucket.yml
+  when: (backup_settings.settings.store | default({}, true)).bucket is defined
+
 - name: Ensure the store, its wrapped password and the cluster's history
   slipway.platform.backup_store:
     backups: "{{ backup_settings }}"

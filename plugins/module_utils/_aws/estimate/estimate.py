@@ -15,9 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.estimate.pri
 from ansible_collections.slipway.platform.plugins.module_utils._aws.estimate.say import Item, item, table
 
 NOT_IN = (
-    "traffic (out of AWS, between zones, through NAT gateways and endpoints)",
+    "traffic (out of AWS, between zones and regions, through NAT gateways and endpoints)",
     "capacity units of the load balancer",
-    "requests (KMS, Secrets Manager, Route 53)",
+    "requests (KMS, Secrets Manager, Route 53, S3)",
     "pods beyond the replicas in the inventory",
     "volumes of pods",
     "storage that grows",
@@ -82,6 +82,10 @@ def _lines(request: Request, today: date) -> Iterator[Line]:
     yield from _some("KMS keys", bool(cluster) + bool(database and database.own_key), region, "kms")
     # RDS keeps the password of the master user in Secrets Manager.
     yield from _some("secrets in Secrets Manager", request.secrets + bool(database), region, "secret")
+    if request.bucket_region:
+        yield line(f"backups in S3 in {request.bucket_region}", None, request.bucket_region, "s3")
+    if database and request.standby_region:
+        yield line(f"backups of RDS in {request.standby_region}", None, request.standby_region, "rds-backup")
     if cluster or database:
         yield line("logs in CloudWatch", None, region, "logs")
     if request.metrics:

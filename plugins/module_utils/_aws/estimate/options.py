@@ -57,6 +57,7 @@ OPTIONS: dict[str, Any] = {
     "secrets": {"type": "int", "default": 0},
     "registry": {"type": "bool", "default": False},
     "metrics": {"type": "bool", "default": False},
+    "backups": {"type": "dict", "options": {"bucket_region": {"type": "str", "default": ""}, "standby_region": {"type": "str", "default": ""}}},
 }
 
 
@@ -102,6 +103,8 @@ class Request:
     secrets: int = 0
     registry: bool = False
     metrics: bool = False
+    bucket_region: str = ""
+    standby_region: str = ""
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -119,6 +122,7 @@ def request(params: Mapping[str, Any]) -> Request:
         secrets=params["secrets"],
         registry=params["registry"],
         metrics=params["metrics"],
+        **params.get("backups") or {},
     )
 
 

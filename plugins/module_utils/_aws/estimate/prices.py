@@ -45,6 +45,7 @@ _SECRETS = _published("secretsmanager/USD/current/secretsmanager", date(2025, 6,
 _LOGS = _published("cloudwatch/USD/current/cloudwatch", date(2025, 6, 5))
 _METRICS = Source(date(2026, 10, 7), "AWS's Price List API, OpenTelemetry metrics in us-east-1, as public notes on costs of CloudWatch quote it")
 _ECR = _published("ecr/USD/current/ecr", date(2025, 6, 5))
+_S3 = _published("s3/USD/current/s3", date(2025, 6, 5))
 _RDS = _published("rds/USD/current/rds-postgresql-ondemand", date(2025, 6, 17))
 _RDS_STORAGE = _published("rds/USD/current/rds-storage", date(2025, 6, 17))
 _KARPENTER = Source(
@@ -71,12 +72,14 @@ _TABLE: tuple[tuple[str, Source, str, str], ...] = (
     (_BOTH, _KMS, "month", "kms 1.00"),
     (_BOTH, _SECRETS, "month", "secret 0.40"),
     (_BOTH, _ECR, "GB-month", "ecr 0.10"),
+    ("us-east-1 eu-west-1", _S3, "GB-month", "s3 0.023"),
+    ("eu-central-1", _S3, "GB-month", "s3 0.0245"),
     ("us-east-1", _LOGS, "GB", "logs 0.50"),
     ("eu-central-1", _LOGS, "GB", "logs 0.63"),
     ("us-east-1", _METRICS, "GB", "metrics 0.50"),
     ("us-east-1", _RDS_STORAGE, "GiB-month", "rds-gp3 0.115 rds-gp3-multi 0.23"),
     ("eu-central-1", _RDS_STORAGE, "GiB-month", "rds-gp3 0.137 rds-gp3-multi 0.274"),
-    ("us-east-1", _RDS_STORAGE, "GB-month", "rds-backup 0.095"),
+    ("us-east-1 eu-west-1", _RDS_STORAGE, "GB-month", "rds-backup 0.095"),
     ("eu-central-1", _RDS_STORAGE, "GB-month", "rds-backup 0.103"),
 )
 

@@ -168,7 +168,7 @@ def grant(store: Store, namespace: str, repository: str, program: str = "restic"
     objects = wish.objects(_entries(wish))
     changes = [_ensure(client, each, check_mode) for each in objects]
     if wish.access.service_account:
-        changes.append(identity.ensure(store, namespace, read_only, check_mode))
+        changes.append(identity.ensure(store.given, namespace, read_only, check_mode, store.progress))
     return replace(wish.access, changed=changed or any(changes))
 
 

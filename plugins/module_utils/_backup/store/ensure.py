@@ -5,19 +5,23 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _files
+from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.ensure import ensure as ensure_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.options import Request, Secret
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Bucket, Folder, Given
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, folder, keys, places, store
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, bucket, folder, identity, keys, places, store
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Label, Memory, Store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 _GENERATED = "generated"
+_NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a disaster: list files with public keys, such as [inventories/keys/ada.age.pub]"
 
 
 @dataclass(frozen=True)
@@ -29,6 +33,16 @@ class Plan:
     label: Label | None
     password: str = field(repr=False)
     people: dict[str, list[str]]
+    bucket: dict[str, Any]
+    warnings: list[str]
+
+
+@dataclass(frozen=True)
+class Checked:
+    """``bucket``: the options for ``s3_bucket``, if this run manages one."""
+
+    bucket: dict[str, Any]
+    changed: bool = False
 
 
 @dataclass(frozen=True)
@@ -50,44 +64,56 @@ class Result:
         return {"before": "", "after": "".join(f"{each}\n" for each in self.changes)}
 
 
-def check(given: Given, new_store: bool, progress: Progress) -> None:
-    """Raise the errors of ``ensure`` before a run has touched anything. A cluster that does not answer may be one that the run starts."""
+def check(given: Given, new_store: bool, check_mode: bool, progress: Progress) -> Checked:
+    """Raise the errors of ``ensure`` before a run has touched anything."""
     try:
         store.remembered(given)
-    except Unreachable:
-        people = _people(given, progress)
-        if people:
-            keys.wrap("trial", people, progress)
+    except Unreachable:  # the run may start this cluster, which may have the password and the credentials
+        _people(given, check_mode, progress)
         if isinstance(given.settings.store, Folder):
             store.label_of(given, place := places.of(given, progress), Memory())
             place.check_room(0)
-        return
-    planned = plan(given, new_store, progress)
-    if planned.people and (planned.label is None or planned.people != planned.label.recipients):
-        keys.wrap("trial", planned.people, progress)
+        return Checked({})
+    planned = plan(given, new_store, check_mode, progress)
+    if not check_mode and planned.label:
+        store.check_room(planned.place)
+    return Checked(planned.bucket)
 
 
-def plan(given: Given, new_store: bool, progress: Progress) -> Plan:
+def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) -> Plan:
     """Read all, and write nothing. ``new_store``: go on although the store is not the one that the cluster remembers."""
-    people = _people(given, progress)
+    people = _people(given, check_mode, progress)
     place, memory = places.of(given, progress), store.remembered(given)
-    label = store.label_of(given, place, replace(memory, location="") if new_store else memory)
+    expected, options = replace(memory, location="") if new_store else memory, bucket.wanted(given, place)
+    try:
+        warnings = bucket.check_lock(place, bool(options))
+        place.names("")
+    except places.NoBucket:
+        if not options:
+            raise
+        place, warnings = places.Absent(), []
+    label = store.label_of(given, place, expected)
     present = place.names("") if label is None and isinstance(place, places.InFolder) else []
     if others := [name for name in present if not name.startswith(".") and name not in ("lost+found", store.WRAPPED)]:
         raise Conflict(f"{given.settings.store.location} is no backup store, and has files such as {others[0]!r}: name a new folder in {NAME}.store.path")
     place.check_room(0)
-    return Plan(place, memory, label, store.password(given, place, label, progress) if label else "", people)
+    if people and (label is None or people != label.recipients):
+        keys.wrap("trial", people, progress)
+    warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
+    return Plan(place, memory, label, store.password(given, place, label, progress) if label else "", people, options, warnings)
 
 
 def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progress: Progress) -> Result:
     """``history``: the name of one to adopt, "new", or empty for the cluster's own."""
-    planned = plan(given, new_store, progress)
+    planned = plan(given, new_store, check_mode, progress)
     place, settings = planned.place, given.settings
     if not check_mode:
         _make_folder(settings.store)
         store.check_room(place)
     made = Store(given, place, planned.password or keys.new_password(), "", progress)
     changes = [] if planned.label else [f"create the store {made.location}"]
+    if planned.bucket and isinstance(place, places.InBucket) and bucket.expire_versions(place, check_mode):
+        changes.append("let deleted objects expire")
     # The password is kept first: a store that nobody but its recipients can open would stop a pipeline.
     if stores.of(given.secrets, progress).put(store.secret_name(made.id), made.password, check_mode):
         changes.append("keep its password in the secret store")
@@ -99,15 +125,30 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
     gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, _GENERATED})
     warnings = [f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"] if gone else []
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
-    return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, warnings)
+    return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, [*planned.warnings, *warnings])
 
 
-def _people(given: Given, progress: Progress) -> dict[str, list[str]]:
+def leave(given: Given, check_mode: bool, progress: Progress) -> bool:
+    """Remove the identities and passwords that an environment has in AWS. Return whether there were any. The store stays, and people's keys open it."""
+    changed = bool(given.eks) and identity.remove(given, check_mode, progress)
+    kept = stores.of(given.secrets, progress) if given.secrets["provider"] == "aws" else None
+    if isinstance(kept, stores.InAws):
+        begin = f"{kept.prefix}/{store.secret_name('')}"
+        listed = kept.aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [begin]}])
+        ours = tuple(Secret(each["Name"]) for each in listed if re.fullmatch(re.escape(begin) + "[0-9a-f]{16}", each["Name"]))
+        changed |= bool(ours) and ensure_secrets(kept.aws, Request(ours, present=False), check_mode).changed
+    return changed
+
+
+def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, list[str]]:
     """Check the settings against their environment, and return the public keys of each recipient."""
     where = given.settings.store
     if isinstance(where, Bucket):
-        if not where.credentials and not given.eks:
-            raise InvalidInput(f"{NAME}.store needs credentials, because only pods on EKS have an identity in AWS: write the name of a secret")
+        if not where.credentials and (not given.eks or given.postgres_provider == "local"):
+            reason = "Debian's pgBackRest does not know Pod Identity" if given.eks else "only pods on EKS have an identity in AWS"
+            raise InvalidInput(f"{NAME}.store needs credentials, because {reason}: write the name of a secret (docs/backups.md)")
+        if not given.settings.recipients and not check_mode:  # a first look at the plan and its cost needs no key
+            raise InvalidInput(_NOBODY)
         if where.ca_file:
             access.authority(where)
     elif not given.embedded:
@@ -126,6 +167,15 @@ def _make_folder(where: Folder | Bucket) -> None:
                 _files.make_state_folder(each)
 
 
+def _keep_from_git(key: Path, project_dir: Path) -> None:
+    """Let git ignore the key. Build contexts have only the files that git would track."""
+    rules = key.with_name(_files.GITIGNORE)
+    if key.parent.name != FOLDER and (key.is_relative_to(project_dir.resolve()) or any((each / ".git").exists() for each in key.parents)):
+        lines = rules.read_bytes().splitlines() if rules.exists() else []
+        if b"*.key" not in lines:
+            _files.write(rules, b"\n".join([*lines, b"*.key", b""]), 0o644)
+
+
 def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
     """Wrap the password again if the people have changed, or a file is lost. Return the people and the changes."""
     people, where = planned.people, made.given.settings.store
@@ -133,6 +183,7 @@ def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[
         if check_mode:
             return {_GENERATED: []}, [f"generate the key {where.key_file}"]
         with places.InFolder(where).told("written"):
+            _keep_from_git(where.key_file, made.given.project_dir)
             keys.generate(where.key_file, made.progress)
         people = {_GENERATED: [keys.public(where.key_file, made.progress)]}
 

@@ -60,7 +60,7 @@ def public(file: Path, progress: Progress) -> str:
     """Return the public half of a generated key."""
     done = _command.run([_program("age-keygen", progress), "-y"], stdin=_text(file, "the generated key").encode(), deadline=_SECONDS, check=False)
     if done.status:
-        raise InvalidInput(f"{file} is no key of age: put the generated key back, or remove the file to get a new one")
+        raise InvalidInput(f"{file} is in the place of the store's generated key, but is no key of age: move it away, or name another folder")
     return done.stdout.strip()
 
 

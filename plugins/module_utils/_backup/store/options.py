@@ -10,7 +10,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.settings 
 
 BACKUP_STORE: dict[str, Any] = {
     **OPTION,
-    "state": {"type": "str", "choices": ["present", "checked"], "default": "present"},
+    "state": {"type": "str", "choices": ["present", "checked", "left"], "default": "present"},
     "history": {"type": "str", "default": ""},
     "new_store": {"type": "bool", "default": False},
 }

@@ -72,7 +72,8 @@ def _login(given: Given, name: str, progress: Progress) -> Login:
     found = re.fullmatch(r"([!-9;-~]+):([!-~]+)", (text or "").strip())
     if not found:
         state = "has no value" if text is None else "has another form"
-        raise InvalidInput(f"the secret {name}, which opens the backup store, {state}: set it to ACCESS_KEY:SECRET_KEY with ./slipway secret set {name}")
+        step = f"list {{name: {name}, own: true}} in slipway_secrets, and give ACCESS_KEY:SECRET_KEY to ./slipway <environment> secret set {name}"
+        raise InvalidInput(f"the secret {name}, which opens the backup store, {state}: {step}")
     return Login(found[1], found[2])
 
 
@@ -125,6 +126,25 @@ class InFolder:
 
 class NoBucket(NotFound):
     pass
+
+
+class Absent:
+    """A bucket that the run has yet to create."""
+
+    def read(self, name: str) -> bytes | None:  # noqa: ARG002  signature of Place
+        return None
+
+    def names(self, folder: str) -> list[str]:  # noqa: ARG002
+        return []
+
+    def write(self, name: str, content: bytes) -> None:  # noqa: ARG002
+        raise NoBucket("the bucket of the backup store does not exist: run site.yml, which creates it")
+
+    def delete(self, name: str) -> None:
+        pass
+
+    def check_room(self, size: int) -> None:
+        pass
 
 
 @dataclass(frozen=True)

@@ -14,15 +14,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 
 
 @dataclass(frozen=True)
-class Checked:
-    changed: bool = False
+class Left:
+    changed: bool
 
 
-def backup_store(params: dict[str, Any], check_mode: bool, progress: Progress) -> ensure.Result | Checked:
+def backup_store(params: dict[str, Any], check_mode: bool, progress: Progress) -> ensure.Result | ensure.Checked | Left:
     given = Given.of(params["backups"])
     if params["state"] == "checked":
-        ensure.check(given, params["new_store"], progress)
-        return Checked()
+        return ensure.check(given, params["new_store"], check_mode, progress)
+    if params["state"] == "left":
+        return Left(ensure.leave(given, check_mode, progress))
     return ensure.ensure(given, params["history"], params["new_store"], check_mode, progress)
 
 

@@ -335,10 +335,10 @@ def test_the_table_as_people_see_it() -> None:
         "  total                                             115.61",
         "",
         "  by use     logs in CloudWatch, $0.63 a GB",
-        "  excluded   traffic (out of AWS, between zones, through NAT gateways and endpoints); capacity units of the load",
-        "             balancer; requests (KMS, Secrets Manager, Route 53); pods beyond the replicas in the inventory; volumes",
-        "             of pods; storage that grows; surcharges for rotated keys; the hosted zone, which exists already; taxes",
-        "             and discounts",
+        "  excluded   traffic (out of AWS, between zones and regions, through NAT gateways and endpoints); capacity units of",
+        "             the load balancer; requests (KMS, Secrets Manager, Route 53, S3); pods beyond the replicas in the",
+        "             inventory; volumes of pods; storage that grows; surcharges for rotated keys; the hosted zone, which",
+        "             exists already; taxes and discounts",
         "",
     ]
 
@@ -371,3 +371,9 @@ def test_requests_are_those_of_the_templates() -> None:
     expected = (["external-secrets"], ["gateway"], ["postgres", "postgres-exporter"], ["postgres-client"], *map(list, SERVERS.values()))
     assert found == {name: [OF_ROLES[kind] for kind in kinds] for name, kinds in zip(templates, expected, strict=True)}
     assert sorted(kind for kinds in expected for kind in kinds) == sorted(OF_ROLES)
+
+
+def test_backups_are_paid_by_use_in_their_own_region() -> None:
+    result = asked(database={}, backups={"bucket_region": "eu-west-1", "standby_region": "eu-west-1"})
+    told = " ".join(" ".join(result.lines).split())
+    assert "backups in S3 in eu-west-1, $0.023 a GB and month; backups of RDS in eu-west-1, $0.095 a GB and month" in told

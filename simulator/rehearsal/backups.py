@@ -1,0 +1,38 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Adapt ``slipway_backups`` to a rehearsal, which must work before the inventory names anybody, and must not write to a real server."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+from cryptography.hazmat.primitives import serialization
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+
+from simulator import files
+
+KEY = "rehearsal.key"
+"""The private key of a further recipient, in the folder around the rehearsal."""
+
+
+def variables(around: Path, region: str) -> dict[str, Any]:
+    """Return the variables that replace the inventory's."""
+    given = json.loads((around / "backups.json").read_text())
+    if not given or not isinstance(given, dict):
+        return {}
+    ours = {name: value for name, value in given.items() if name != "registry"}
+    ours["recipients"] = [*(given.get("recipients") or ()), str(_public_key(around / KEY))]
+    if (given.get("store") or {}).get("endpoint"):
+        ours["store"] = {"bucket": "slipway-rehearsal-backups", "region": region}
+    return {"slipway_backups": ours}
+
+
+def _public_key(private: Path) -> Path:
+    public = private.with_suffix(".pub")
+    if not public.exists():
+        key = Ed25519PrivateKey.generate()
+        files.write(private, key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()).decode())
+        files.write(public, key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH).decode())
+    return public

@@ -1,0 +1,198 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A store in a folder: its key, its people, its histories, and the errors that come before any change."""
+
+from __future__ import annotations
+
+import itertools
+import shutil
+import subprocess
+from collections.abc import Callable, Iterator
+from datetime import UTC, datetime
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils import _files
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, folder, store
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, InvalidInput, NotFound, SlipwayError
+from support import backup_store
+from support.backup_store import Site, quiet
+
+pytestmark = pytest.mark.slow  # the first run downloads age and restic
+
+
+@pytest.fixture
+def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Site]:
+    monkeypatch.setattr(folder, "mount", lambda *_: [])
+    with backup_store.site(tmp_path) as made:
+        yield made
+
+
+def root(site: Site) -> Path:
+    return site.project / ".slipway-backups/shop"
+
+
+def refused(site: Site, kind: type[SlipwayError], told: str, **more: Any) -> None:
+    """Both the first look of a run and the role say it, and nothing changes."""
+    before = site.files(), site.api.writes()
+    steps: list[Callable[[], object]] = [lambda: ensure.check(site.given(**more), False, False, quiet), lambda: site.ensure(**more)]
+    for step in steps:
+        with pytest.raises(kind, match=told):
+            step()
+    assert (site.files(), site.api.writes()) == before
+
+
+def test_check_mode_writes_nothing_and_a_second_run_changes_nothing(site: Site) -> None:
+    assert site.ensure(check_mode=True).changed
+    assert (site.files(), site.api.writes()) == ({}, [])
+    first, second = site.ensure(), site.ensure()
+    assert (first.changed, second.changed, second.history) == (True, False, first.history)
+    assert not any(site.opened().password.encode() in content for content in site.files().values())
+
+
+def test_git_sees_neither_store_nor_key(site: Site) -> None:
+    site.ensure()
+    site.settings = {"store": {"path": "elsewhere/saved"}}
+    site.ensure()
+    subprocess.run(["git", "init", "--quiet"], cwd=site.project, check=True)
+    listed = subprocess.run(["git", "ls-files", "--others", "--exclude-standard"], cwd=site.project, check=True, capture_output=True, text=True)
+    assert set(listed.stdout.split()) <= {"kubeconfig", "elsewhere/.gitignore"}
+
+
+def test_an_empty_start_begins_a_history_and_keeps_the_old_one(site: Site) -> None:
+    old = site.ensure().history
+    site.lose_cluster()
+    assert site.opened().history == ""
+    new = site.ensure().history
+    behind = site.opened().begin_history(datetime(2001, 1, 1, tzinfo=UTC)).history
+    assert [each.name for each in site.opened().histories()] == [old, new, behind]
+    assert (site.ensure(history=old).history, site.opened().history) == (old, old)
+    with pytest.raises(NotFound, match=f"it has: {old}"):
+        site.ensure(history="../other")
+
+
+def test_people_are_added_and_removed_without_a_private_key(site: Site) -> None:
+    ada, bob = site.person("ada"), site.person("bob")
+    site.settings = {"recipients": ["ada.pub"]}
+    site.ensure()
+    password = site.opened().password
+    refused(site, Denied, "does not open the backup store .* use the key of ada", key=bob)
+    site.settings = {"recipients": ["bob.pub"]}
+    assert "ada may have kept the password" in site.ensure().warnings[0]
+    site.lose_cluster()
+    refused(site, Denied, "add -e key=FILE with the private key of bob")
+    refused(site, Denied, "does not open", key=ada)
+    refused(site, InvalidInput, "no private key", key=f"{bob}.pub")
+    site.ensure(key=bob)
+    assert site.opened().password == password
+
+
+@pytest.mark.parametrize(
+    ("text", "told"),
+    [("", ":1 is no public key"), ("ecdsa-sha2-nistp256 AAAA", "no public key"), ("AGE-SECRET-KEY-1", "is a private key"), (f"age1{'q' * 58}", "key of ada")],
+)
+def test_a_wrong_recipient_is_named(site: Site, text: str, told: str) -> None:
+    (site.project / "ada.pub").write_text(text)
+    site.settings = {"recipients": ["ada.pub"]}
+    refused(site, InvalidInput, told)
+
+
+def test_a_store_that_has_vanished_is_not_an_empty_one(site: Site) -> None:
+    first = site.ensure().history
+    root(site).rename(site.project / "away")
+    refused(site, NotFound, "is empty, but this cluster has saved to it")
+    site.settings = {"store": {"path": "away"}}
+    assert site.ensure().history == first, "a store that was moved goes on"
+    shutil.rmtree(site.project / "away")
+    assert site.ensure(new_store=True).history != first
+
+
+def test_other_places_are_refused(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    site.ensure()
+    site.settings = {"store": {"path": str(root(site))}}
+    refused(site, Conflict, "belongs to the environment shop, not to other", environment="other")
+    refused(site, InvalidInput, "only the embedded cluster", embedded="")
+    for path, told in ((".", "is no backup store"), (".slipway/shop/saved", "deleted with it"), ("kubeconfig", "can't be read")):
+        site.settings = {"store": {"path": path}}
+        refused(site, SlipwayError, told)
+    site.settings = {"keep": "7d"}
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=5 << 20))
+    refused(site, Conflict, r"is full \(5 MiB are free")
+
+
+@pytest.mark.parametrize("name", ["shop/store.json", "shop/password.age", "shop.key"])
+def test_a_run_replaces_a_lost_file(site: Site, name: str) -> None:
+    site.ensure()
+    password = site.opened().password
+    (root(site).parent / name).unlink()
+    assert site.ensure().changed
+    assert (root(site).parent / name).exists()
+    site.lose_cluster()
+    assert site.opened().password == password
+
+
+def test_a_first_run_that_is_killed_at_any_write_converges(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(folder, "mount", lambda *_: [])
+    write, left = _files.write, [0]
+
+    def dying(*arguments: Any) -> None:
+        write(*arguments)
+        left[0] -= 1
+        if left[0] == 0:
+            raise KeyboardInterrupt
+
+    monkeypatch.setattr(_files, "write", dying)
+    for step in itertools.count(1):
+        (tmp_path / str(step)).mkdir()
+        with backup_store.site(tmp_path / str(step)) as site:
+            ada, site.settings, left[0] = site.person("ada"), {"recipients": ["ada.pub"]}, step
+            try:
+                site.ensure()
+            except KeyboardInterrupt:
+                site.ensure()
+                assert site.opened(key=ada).password == site.opened().password
+            else:
+                break
+    assert step > 4
+
+
+def test_a_pod_gets_only_its_own_repository(site: Site) -> None:
+    site.ensure()
+    opened = site.opened()
+    first, second = (access.grant(opened, "shop", "files") for _ in range(2))
+    assert (first.changed, second.changed) == (True, False)
+    assert opened.password_of("files") not in (repr(first), opened.password, opened.password_of("state"))
+    (volume,) = (each for path, each in site.api.objects.items() if "/persistentvolumes/" in path)
+    assert volume["spec"]["hostPath"] == {"path": f"{folder.in_node(opened.id)}/histories/{opened.history}/files", "type": "Directory"}
+    assert volume["spec"]["persistentVolumeReclaimPolicy"] == "Retain"
+    with pytest.raises(NotFound, match="has no repository other"):
+        access.grant(opened, "drill", "other", read_only=True)
+    assert opened.repositories() == ["files"]
+
+
+def test_a_half_made_repository_is_made_again_but_a_damaged_one_is_not(site: Site) -> None:
+    site.ensure()
+    restic = Restic.of(site.opened(), "state", quiet)
+    path = root(site) / restic.store.path("state")
+    (path / "keys").mkdir(parents=True)
+    (path / "keys" / ("a" * 64)).write_text("{}")
+    assert restic.ensure()
+    restic.run("backup", "--stdin", stdin=b"data")
+    assert len(restic.snapshots()) == 1
+    (snapshot,) = (path / "snapshots").iterdir()
+    snapshot.chmod(0o600)
+    snapshot.write_bytes(b"damaged" * 20)
+    with pytest.raises(SlipwayError):
+        restic.snapshots()
+    (path / "config").unlink()
+    with pytest.raises(Conflict, match="has lost its file config"):
+        restic.ensure()
+
+
+def test_a_newer_store_is_not_touched(site: Site) -> None:
+    site.ensure()
+    (root(site) / store.LABEL).write_text('{"format": 2}')
+    refused(site, Conflict, "newer release")
