@@ -22,6 +22,13 @@
         service: "{{ service | default('') }}"
         resource: "{{ resource | default('') }}"
         point: "{{ point | default('') }}"
+      register: __saved
+      when: not slipway_reads
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml
+      vars:
+        __save_point: "{{ point | default(__saved.points[0].name) | default('') if service is not defined and resource is not defined else '' }}"
       when: not slipway_reads
 
     - name: List the points

@@ -33,13 +33,26 @@
       tags: release
 
     - name: Release the services
-      ansible.builtin.import_tasks: tasks/release.yml
-      vars:
-        release_services: "{{ slipway.services }}"
-        release_images: "{{ slipway.kept.images if slipway.kept.all else image_result.images | default({}) }}"
-        release_imported: "{{ image_result.imported | default({}) | combine(slipway.kept.imported) }}"
-        release_signer: "{{ promotion_signer | default({}) }}"
-        release_registry: "{{ slipway.registry_access }}"
+      block:
+        - name: Release the services
+          ansible.builtin.import_tasks: tasks/release.yml
+          vars:
+            release_services: "{{ slipway.services }}"
+            release_images: "{{ slipway.kept.images if slipway.kept.all else image_result.images | default({}) }}"
+            release_imported: "{{ image_result.imported | default({}) | combine(slipway.kept.imported) }}"
+            release_signer: "{{ promotion_signer | default({}) }}"
+            release_registry: "{{ slipway.registry_access }}"
+
+        - name: Note the end of the release
+          ansible.builtin.set_fact:
+            __slipway_released: true
+          when: slipway_backups is defined
+          tags: always
+      always:
+        - name: Save the secrets that a failed release may have used
+          ansible.builtin.import_tasks: tasks/save.yml
+          when: __slipway_released is not defined
+          tags: always
 
     - name: Add observability after a first release
       ansible.builtin.include_tasks:
@@ -63,6 +76,10 @@
       ansible.builtin.import_tasks: tasks/end.yml
       tags: always
 
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml
+      tags: always
+
     - name: Show the summary
       slipway.platform.summary:
         environment: "{{ slipway_environment }}"
@@ -72,7 +89,7 @@
         services: "{{ release_result.services }}"
         versions: "{{ slipway.closing.versions }}"
         stages: "{{ __slipway_stages }}"
-        notes: "{{ slipway.closing.notes }}"
+        notes: "{{ slipway.closing.notes + __slipway_start.notes | default([]) }}"
         next_steps: "{{ slipway.closing.next_steps }}"
         path: "{{ slipway_state_dir }}/summary.json"
       tags: release

@@ -159,6 +159,10 @@
           slipway_next_time: "{{ __promotion_plan.next_time }}"
       when: __promotion_plan.outcome == 'defer'
 
+    - name: Save the waiting plan
+      ansible.builtin.import_tasks: tasks/save.yml
+      when: __promotion_plan.outcome == 'defer' and not ansible_check_mode
+
     - name: Stop if deferred or in check mode
       ansible.builtin.meta: end_play
       when: ansible_check_mode or __promotion_plan.outcome == 'defer'
@@ -206,6 +210,9 @@
 
     - name: Name the data that no service uses
       ansible.builtin.import_tasks: tasks/unused_data.yml
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml
 
     - name: Show the record
       ansible.builtin.debug:

@@ -27,3 +27,8 @@
     - name: Record the applied settings
       ansible.builtin.import_tasks: tasks/applied.yml
       tags: always
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml
+      when: __slipway_first is not defined # site.yml saves after its release
+      tags: always

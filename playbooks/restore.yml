@@ -1,6 +1,10 @@
 ---
 # ansible-playbook playbooks/restore.yml -i prod -e service=hello -e to=2026-12-01T10:00:00Z [-e resource=db] [-e confirm=prod]
 # Returns the data of a service to a moment or a point, and keeps the old data. After an interruption, repeat the command.
+# Without service, it rebuilds the whole environment: see rebuild.yml.
+- name: Rebuild the environment
+  ansible.builtin.import_playbook: rebuild.yml
+
 - name: Restore a service
   hosts: all
   gather_facts: false
@@ -30,3 +34,6 @@
 
     - name: Ask first, and swap
       ansible.builtin.import_tasks: tasks/swap.yml
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml

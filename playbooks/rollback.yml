@@ -71,3 +71,6 @@
         __names: "{{ __slipway_running.services.keys() | list }}"
         __images: "{{ __slipway_running.services.values() | map(attribute='image') | list }}"
         __lines: "{{ __names | zip(__images) | map('join', ': ') | list }}"
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml

@@ -44,6 +44,10 @@
         release_rollout_by: "{{ requester | default(__slipway_user) }}"
       tags: release
 
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml
+      when: not slipway_reads
+
     - name: End the run if the rollout continues later
       ansible.builtin.include_tasks: tasks/waits.yml
       vars:

@@ -31,3 +31,6 @@
       loop: "{{ __slipway_rotation.rotated }}"
       loop_control:
         label: "{{ item.secret }}"
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml

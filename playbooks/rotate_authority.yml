@@ -59,3 +59,6 @@
     - name: Show the current certificate authority
       ansible.builtin.debug:
         msg: "{{ __slipway_authority.ca_file }}: serial {{ __slipway_authority.authority.serial }}, until {{ __slipway_authority.authority.not_after }}"
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml

@@ -79,6 +79,9 @@
             timeout: "{{ release_timeout | default(omit) }}"
           register: __restart
 
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml
+
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __found.chosen.title }} {{ __state }}{{ '' if ansible_check_mode else '; ' ~ __pods }}"

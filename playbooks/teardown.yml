@@ -1,5 +1,6 @@
 ---
-# ansible-playbook teardown.yml -i prod [--check] [-e confirm=prod] [-e slipway_purge=true]
+# ansible-playbook teardown.yml -i prod [--check] [-e confirm=prod] [-e slipway_purge=true] [-e save=false]
+# With slipway_backups, it first saves the data, and removes nothing if that fails. save=false leaves that out.
 # Removes the environment. On AWS, it first asks for the environment's name (or takes it from confirm) and keeps backups of the data (docs/teardown.md).
 # Locally, it keeps the registry's data and the CA, so that the next `make local` is quick and browsers still trust it. slipway_purge=true removes them, too.
 - name: Remove the environment
@@ -36,6 +37,10 @@
       when: cluster_provider == 'kind' and not ansible_check_mode
 
   tasks:
+    - name: Save the data first
+      ansible.builtin.include_tasks: tasks/teardown/save.yml
+      when: cluster_provider == 'kind'
+
     - name: Remove the registry
       ansible.builtin.import_role:
         name: slipway.platform.registry

@@ -8,6 +8,7 @@
       policy: "{{ __slipway_policy }}"
       change: "{{ __consent_action }}"
       always: "{{ __consent_always | default(false) }}"
+      record: "{{ __consent_records | default(true) }}"
       by: "{{ requester | default('') }}"
   when: not ansible_check_mode
   block:

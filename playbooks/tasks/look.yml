@@ -11,8 +11,20 @@
   ansible.builtin.import_tasks: lease.yml
   when: not (ansible_check_mode or slipway_reads | default(false) or take_over | default(false) | bool) and slipway.home | length > 0
 
+- name: Choose the saved release, and bring back its files
+  ansible.builtin.include_tasks: rebuild/plan.yml
+  when: slipway_stage == 'rebuild'
+
 - name: Find the promoted services that this run keeps
   ansible.builtin.import_tasks: kept.yml
+  when: slipway_stage != 'rebuild'
+
+# Before the check of the secrets, whose values may be among the absent data. A rollback must never wait for a choice.
+- name: Look for absent data
+  ansible.builtin.import_tasks: absent_data.yml
+  when: >-
+    slipway_stage in ['provision', 'deploy'] or __slipway_deploys | default(false)
+    or (slipway_stage == 'promote' and not __promotion_provisions and not rollback | default(false) | bool)
 
 - name: Check the score.yaml of every service
   slipway.platform.score_info:
@@ -36,7 +48,7 @@
     __stores: "{{ 'secrets' in slipway.run.selected or __promotion_provisions | default(false) }}"
     __secrets: "{{ __slipway_score.resources.secret + (slipway_secrets if __stores else []) }}"
   when:
-    - slipway_stage != 'build' or __slipway_deploys | default(false)
+    - slipway_stage not in ['build', 'rebuild'] or __slipway_deploys | default(false)
     - slipway_stage == 'promote' or slipway.run.selected | intersect(['secrets', 'release']) | length > 0
     - __secrets | selectattr('own', 'defined') | length > 0 or __secrets | selectattr('file', 'defined') | length > 0
 

@@ -7,6 +7,9 @@
 - name: Check that this machine can provision
   ansible.builtin.import_tasks: preflight.yml
 
+- name: Look for absent data
+  ansible.builtin.import_tasks: absent_data.yml
+
 - name: Estimate the monthly cost on AWS
   ansible.builtin.include_tasks: estimate.yml
   when: slipway.on_aws
@@ -35,3 +38,7 @@
 
 - name: Record the applied settings
   ansible.builtin.import_tasks: applied.yml
+
+# The release may fail after it has used them.
+- name: Save the new secrets
+  ansible.builtin.import_tasks: save.yml

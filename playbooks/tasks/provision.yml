@@ -22,6 +22,18 @@
   when: __slipway_lease.held | default(none) is false
   tags: always
 
+- name: Look for absent data, now that the cluster answers
+  ansible.builtin.import_tasks: absent_data.yml
+  vars:
+    __start_begins: true
+  when: __slipway_start.again | default(false)
+  tags: always
+
+- name: Bring back the secrets and records
+  slipway.platform.backup_rebuild:
+    step: records
+  when: slipway_stage == 'rebuild'
+
 - name: Ensure the backup store
   ansible.builtin.import_tasks: backup_store.yml
 
@@ -39,6 +51,11 @@
 
 - name: Ensure the secrets
   ansible.builtin.import_tasks: secrets.yml
+
+# Before the charts, because one of them may pull the services into the cluster.
+- name: Bring back the data
+  ansible.builtin.include_tasks: rebuild/data.yml
+  when: slipway_stage == 'rebuild'
 
 # Before observability, which looks for their autoscalers and monitors.
 - name: Ensure the charts

@@ -13,5 +13,9 @@
       slipway_exit_status: 75
       slipway_next_time: "{{ __waits.next_time }}"
 
+- name: Save the secrets and records
+  ansible.builtin.import_tasks: save.yml
+  when: slipway_stage != 'rollout'
+
 - name: Stop until the rollout continues
   ansible.builtin.meta: end_play

@@ -41,7 +41,10 @@ class LookupModule(EnvironmentLookup):
             "aws": view["aws"],
             "services_namespace": environment.settings.slipway_namespace,
             "store_namespace": view["namespaces"]["store"],
+            "rds_name": view["rds_name"] if environment.settings.postgres_provider == "rds" else "",
+            "signers": {name: self.value(variables, name) or {} for name in ("promotion_signer", "promotion_builder")},
+            "registry": {**view["registry_access"], "promoted": self.value(variables, "promotion_to") or ""},
             "results": {f"{role}_result": result for role, result in environment.results.by_role.items()},
-            "commands": {name: started().command(name) for name in ("restore", "clone", "delete", "rollback")},
+            "commands": {name: started().command(name) for name in ("restore", "clone", "delete", "rollback", "site", "backup", "teardown")},
         }
         return [site]

@@ -31,6 +31,10 @@ options:
     description: Ask for the name also without a policy. Nothing is recorded then.
     type: bool
     default: false
+  record:
+    description: With V(false), only check the answer, for an environment that has no cluster yet.
+    type: bool
+    default: true
     version_added: 0.1.0
   by:
     description: The person who asked for the change. Empty means this user. The machine or the pipeline's job is added, and the user that the cluster sees.

@@ -31,6 +31,11 @@
     wait: "{{ slipway_lease_wait | default(omit) }}"
   when: __teardown.reached
 
+# A cluster that is being created or deleted has nothing to save.
+- name: Save the data first
+  ansible.builtin.include_tasks: save.yml
+  when: __teardown_kubeconfig | length > 0
+
 # While the cluster's controllers run, they delete the AWS resources that they created.
 - name: Remove the gateway
   ansible.builtin.include_tasks: ingress.yml

@@ -43,6 +43,7 @@ VARIABLE: dict[str, Any] = {
             "elements": "dict",
             "options": _texts("namespace", "claim", "dispensable", "service") | {"user": {"type": "int"}, "may_be_empty": {"type": "bool"}},
         },
+        "registry": {"type": "dict", "options": _texts("host", "ca_file", "auth_file", "profile")},
     },
 }
 """The keys of ``slipway_backups``."""
@@ -93,6 +94,20 @@ class Bucket:
 
 
 @dataclass(frozen=True)
+class Registry:
+    """The second registry, for released images. ``prefix``: its host, which may be followed by a folder."""
+
+    prefix: str
+    ca_file: Path | None = None
+    auth_file: Path | None = None
+    profile: str = ""
+
+    @property
+    def host(self) -> str:
+        return self.prefix.partition("/")[0]
+
+
+@dataclass(frozen=True)
 class Objectives:
     """The most data to lose of PostgreSQL (``rpo``) and of all else (``files_rpo``), the longest time for a restore, and between two drills."""
 
@@ -125,6 +140,7 @@ class Settings:
     standby_region: str = ""
     claims: tuple[Claim, ...] = ()
     skip_start: tuple[str, ...] = ()
+    registry: Registry | None = None
 
 
 @dataclass(frozen=True)
@@ -169,7 +185,7 @@ def read(value: Any, environment: str, project_dir: Path) -> Settings:
     standby = given["standby"]["region"]
     claims = tuple(_claim(Claim(**each), f"{NAME}.claims[{number}]") for number, each in enumerate(given["claims"]))
     region = standby and _formed(standby, _REGION, f"{NAME}.standby.region")
-    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]))
+    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]), _registry(given, project_dir))
 
 
 def _claim(claim: Claim, where: str) -> Claim:
@@ -182,6 +198,17 @@ def _claim(claim: Claim, where: str) -> Claim:
     if not 0 <= (claim.user or 0) < 2**31:
         raise InvalidInput(f"{where}.user is {claim.user}: write the number of the user that owns the files")
     return claim
+
+
+def _registry(settings: Mapping[str, Any], project_dir: Path) -> Registry | None:
+    given = settings["registry"]
+    if not any(given.values()):
+        return None
+    # The text is not quoted, because it may contain a login.
+    if not re.fullmatch(r"(localhost|[a-z0-9-]+(\.[a-z0-9-]+)+)(:[0-9]{1,5})?(/[a-z0-9]+([._-][a-z0-9]+)*)*", given["host"]):
+        raise InvalidInput(f"{NAME}.registry.host: write a registry, or a folder in it, such as registry.example.com/backups, without https:// and login")
+    ca_file, auth_file = (project_dir / Path(given[name]).expanduser() if given[name] else None for name in ("ca_file", "auth_file"))
+    return Registry(given["host"], ca_file, auth_file, given["profile"])
 
 
 def period(text: str, where: str) -> timedelta:

@@ -80,7 +80,9 @@ class Run:
 
     def needs_lease(self, settings: Settings) -> bool:
         """Whether the stage can't begin without the Lease. Earlier stages may create or repair the cluster, and one that pulls may be out of reach."""
-        return self.uses_cluster and self.stage not in ("build", "provision") and not (settings.slipway_tree.get("path") and self.stage in _WRITE_TREES)
+        return (
+            self.uses_cluster and self.stage not in ("build", "provision", "rebuild") and not (settings.slipway_tree.get("path") and self.stage in _WRITE_TREES)
+        )
 
     def observes_last(self, environment: Environment) -> bool:
         """Whether observability comes after the release, so that the services answer minutes sooner.

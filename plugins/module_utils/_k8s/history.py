@@ -35,7 +35,7 @@ _PREFIX = "slipway.platform/"
 _RELEASE, _REVISION, _STATUS = f"{_PREFIX}release", f"{_PREFIX}revision", f"{_PREFIX}status"
 _DIGEST, _RESTORES, _MESSAGE = f"{_PREFIX}digest", f"{_PREFIX}restores", f"{_PREFIX}message"
 _ROLLOUT, _AUTHOR, _CHANGES = f"{_PREFIX}rollout", f"{_PREFIX}author", f"{_PREFIX}changes"
-_PIECES, _PIECE_OF = f"{_PREFIX}pieces", f"{_PREFIX}piece-of-release"
+_PIECES, _PIECE_OF, _CREATED = f"{_PREFIX}pieces", f"{_PREFIX}piece-of-release", f"{_PREFIX}created"
 _SECRET = BUILT_IN["", "v1", "Secret"]
 _LONGEST = 500
 
@@ -208,12 +208,27 @@ def _next(revisions: Sequence[Revision]) -> int:
     return max((r.number for r in revisions), default=0) + 1
 
 
-def _create(client: Client, namespace: str, name: str, revision: Revision) -> Revision:
+def put(client: Client, namespace: str, name: str, revisions: Sequence[Revision]) -> None:
+    """Replace the history with saved revisions, which keep their numbers and dates."""
+    here = read(client, namespace, name)
+    for other in (r for r in here if r not in revisions):
+        _delete(client, namespace, name, other)
+    for each in (r for r in revisions if r not in here):
+        _create(client, namespace, name, each, each.created)
+
+
+def _create(client: Client, namespace: str, name: str, revision: Revision, created: str = "") -> Revision:
     number = revision.number
     first, *others = pack(revision.manifests, f"release {name} in {namespace}")
     revision = replace(revision, pieces=1 + len(others))
     labels = {_RELEASE: name, _REVISION: str(number), _STATUS: revision.status}
-    optional = {_RESTORES: revision.restores, _PIECES: revision.pieces if others else 0, _ROLLOUT: revision.rollout, _AUTHOR: revision.author}
+    optional = {
+        _RESTORES: revision.restores,
+        _PIECES: revision.pieces if others else 0,
+        _ROLLOUT: revision.rollout,
+        _AUTHOR: revision.author,
+        _CREATED: created,
+    }
     annotations = {_DIGEST: revision.digest, _CHANGES: _listed(revision.changes)} | {key: str(value) for key, value in optional.items() if value}
     metadata = {"name": _name(name, number), "namespace": namespace, "labels": labels, "annotations": annotations}
     try:
@@ -290,8 +305,12 @@ def _trim(client: Client, namespace: str, name: str, revisions: Sequence[Revisio
     good = [r for r in revisions if r.status in (DEPLOYED, SUPERSEDED)]
     bad = [r for r in revisions if r.status not in (DEPLOYED, SUPERSEDED, PENDING)]
     for old in [*good[:-KEEP], *bad[:-KEEP_FAILED]]:
-        for piece in range(old.pieces, 0, -1):  # the first Secret counts the others, so it goes last: an interrupted run leaves none behind
-            client.delete(_SECRET, namespace, _name(name, old.number, piece))
+        _delete(client, namespace, name, old)
+
+
+def _delete(client: Client, namespace: str, name: str, revision: Revision) -> None:
+    for piece in range(revision.pieces, 0, -1):  # the first Secret counts the others, so it goes last: an interrupted run leaves none behind
+        client.delete(_SECRET, namespace, _name(name, revision.number, piece))
 
 
 def _name(name: str, number: int, piece: int = 1) -> str:
@@ -312,7 +331,7 @@ def _parse(client: Client, item: Object) -> Revision:
         annotations.get(_DIGEST, ""),
         manifests or (),
         int(annotations.get(_RESTORES, "0")),
-        metadata.get("creationTimestamp", ""),
+        annotations.get(_CREATED) or metadata.get("creationTimestamp", ""),
         pieces,
         annotations.get(_ROLLOUT, ""),
         annotations.get(_AUTHOR, ""),

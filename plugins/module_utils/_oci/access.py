@@ -50,6 +50,7 @@ class Access:
     ``ca_file``: authorities to trust besides the machine's. ``plain_http``: hosts without TLS. ``concurrency``: requests at the same time; the other
     limits are in seconds. ``aws_profile``: profile for Amazon ECR if ``keychain`` has no credential; "" leaves the choice to boto3.
     ``identity``: the client certificate for all registries. ``folders``: the folders ``certs.d``, with certificates for single ones.
+    ``ca_files``: by host, in place of ``ca_file``.
     """
 
     ca_file: Path | None = None
@@ -61,6 +62,7 @@ class Access:
     aws_profile: str = ""
     identity: tls.Identity | None = None
     folders: tuple[Path, ...] = ()
+    ca_files: Mapping[str, Path] = field(default_factory=dict)
 
     @classmethod
     def from_params(cls, params: Mapping[str, Any], environment: Mapping[str, str], home: Path) -> Access:
@@ -122,7 +124,7 @@ class Registries:
 
     def _open(self, host: str) -> Registry:
         given = self._access
-        certificates = tls.find(host, given.folders, given.ca_file, given.identity)
+        certificates = tls.find(host, given.folders, given.ca_files.get(host, given.ca_file), given.identity)
         return Registry(
             host,
             self._transports.setdefault(certificates, self._wrap(Pool(certificates.context))),

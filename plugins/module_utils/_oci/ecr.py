@@ -19,6 +19,11 @@ def is_ecr(registry: str) -> bool:
     return _HOST.fullmatch(registry) is not None
 
 
+def region_of(registry: str) -> str:
+    match = _HOST.fullmatch(registry)
+    return match["region"] if match else ""
+
+
 def credential(registry: str, profile: str = "") -> Credential | None:
     """Get a credential from ECR, valid for 12 h. Return None if the registry is not in ECR. An empty profile leaves the choice to boto3."""
     match = _HOST.fullmatch(registry)

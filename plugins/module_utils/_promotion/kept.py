@@ -128,6 +128,13 @@ class Kept:
         _files.write_if_different(self._folder / name, content)
 
 
+def put(state_dir: Path, documents: Mapping[str, bytes]) -> None:
+    """Write saved documents of the group into the cache."""
+    _files.make_private_folder(state_dir / GROUP)
+    for name in filter(str.isalnum, documents):
+        _files.write_if_different(state_dir / GROUP / f"{name}.json", documents[name])
+
+
 def bypasses(store: Store | None) -> dict[str, Mapping[str, str]]:
     """Return ``{by, reason, expires}`` of each image that came from a checkout and was not promoted since."""
     newest = {each.image: each.bypass for each in _entries(store.get(GROUP, INDEX) if store else None)}

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -67,6 +67,11 @@ def choose(scene: Scene, listed: Sequence[Listed]) -> Chosen:
     if purpose == "promote":
         return _keeping(scene, listed, _beside(scene, listed, served, Promotion.of(scene.scope["promotion"])), False, warnings)
     return _keeping(scene, listed, served, purpose == "keep" and bool(served), warnings)
+
+
+def as_released(scene: Scene, listed: Sequence[Listed]) -> Chosen:
+    """Keep every service as it was released, also in an environment without promotions."""
+    return replace(_keeping(scene, listed, scene.served([each.name for each in listed]), True, []), notes=[])
 
 
 def _beside(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion) -> dict[str, Served]:

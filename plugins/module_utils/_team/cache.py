@@ -61,6 +61,23 @@ def save(home: Home, store: Store, results: Collection[str]) -> Synced:
     return _sync(home, store, lambda _there: True, [f"results/{name}.json" for name in results])
 
 
+def put(home: Home, units: Mapping[str, bytes]) -> list[str]:
+    """Write saved documents into the cache, from which the run's next ``save`` stores them. Return warnings."""
+    mine, warnings = _units(home), []
+    for name, content in ((name, content) for name, content in units.items() if _UNIT.fullmatch(name)):
+        here, there = mine.get(name, {}), _open(Document(GROUP, name, content, ""))
+        if name == "tls" and here.get("tls/ca.key") not in (None, there.get("tls/ca.key")):
+            warnings.append(f"the saved CA replaces another one, which is now in {_put_aside(home, name, here)}")
+        _replace(home, here, there)
+    return warnings
+
+
+def results_in(units: Mapping[str, bytes]) -> dict[str, Any]:
+    """Return the results in saved documents, by the names of their facts. Their paths begin with ``<setting>``."""
+    found = [_open(Document(GROUP, name, content, ""))[name]["value"] for name, content in units.items() if name.startswith("results/")]
+    return {name: value for each in found for name, value in each.items()}
+
+
 def _sync(home: Home, store: Store, stores: Callable[[Document | None], bool], newest: Collection[str] = ()) -> Synced:
     documents = {each.name: each for each in store.read(GROUP) if _UNIT.fullmatch(each.name)}
     mine, before = _units(home), _agreed(home)

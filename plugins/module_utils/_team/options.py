@@ -40,5 +40,6 @@ CONSENT: dict[str, Any] = {
     "change": {"type": "str", "required": True},
     "answer": {"type": "str", "default": ""},
     "always": {"type": "bool", "default": False},
+    "record": {"type": "bool", "default": True},
     "by": {"type": "str", "default": ""},
 }

@@ -79,7 +79,7 @@ def consent(params: dict[str, Any], check_mode: bool, progress: Progress) -> Con
     if check_mode:
         return Consented(change.question)
     change.check(params["answer"])
-    if not change.guarded:
+    if not change.guarded or params.get("record") is False:
         return Consented(change.question)
     return Consented(change.question, consents.record(home.store(), home.environment, change.action, caller(params["by"]), Clock().now()))
 

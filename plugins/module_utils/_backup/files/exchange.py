@@ -25,7 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._limits import re
 
 UNFINISHED = "slipway.platform/unfinished"
 """Annotation of a copy until it is restored and compared."""
-_SWAPPED = "slipway.platform/swapped"
+SWAPPED = "slipway.platform/swapped"
 _PLAN, _VOLUME = (BUILT_IN["", "v1", kind] for kind in ("ConfigMap", "PersistentVolume"))
 _SIZE = {"f:spec": {"f:resources": {"f:requests": {"f:storage": {}}}}}
 _OURS = [{"manager": MANAGER, "operation": "Apply", "apiVersion": "v1", "fieldsType": "FieldsV1", "fieldsV1": _SIZE}]
@@ -65,7 +65,7 @@ def swap(jobs: Jobs, part: Part, label: str, keep_as: str, saved: Object | None)
         _carry_out(jobs, part, earlier)
     live, copy = (client.get(CLAIM, part.namespace, name) for name in (part.claim, name_of(part, label)))
     if not copy:
-        if live and (live["metadata"].get("annotations") or {}).get(_SWAPPED) == label:
+        if live and (live["metadata"].get("annotations") or {}).get(SWAPPED) == label:
             return
         raise NotFound(f"{part.name} has no copy {label}: there is no claim {part.namespace}/{name_of(part, label)}")
     plan = _plan(client, part, live, copy, keep_as, saved)
@@ -84,7 +84,7 @@ def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as
         if not pod["metadata"].get("ownerReferences") and pod["status"]["phase"] == "Running":
             raise Busy(f"the pod {part.namespace}/{pod['metadata']['name']} uses {part.claim}, and nothing would start it again: delete it first")
     notes = claims.shape(live)["metadata"] if live else (saved or {}).get("metadata", {})
-    metadata = notes | {"name": part.claim, "namespace": part.namespace, "annotations": notes.get("annotations", {}) | {_SWAPPED: label}}
+    metadata = notes | {"name": part.claim, "namespace": part.namespace, "annotations": notes.get("annotations", {}) | {SWAPPED: label}}
     metadata |= {key: live["metadata"][key] for key in ("managedFields", "ownerReferences") if key in live["metadata"]} if live else {"managedFields": _OURS}
     coming = [claims.shape(copy) | {"metadata": metadata, "spec": _bound(copy)}]
     if live and live["spec"].get("volumeName") and client.get(_VOLUME, None, live["spec"]["volumeName"]):

@@ -43,6 +43,13 @@ class Services:
                 raise NotReady(f"the pods {', '.join(map(_name, pods))} still use the data: wait for their end, or delete them, and repeat this command")
             self.client.sleep(_POLL_SECONDS)
 
+    def remove(self, names: Collection[str]) -> None:
+        """Delete the workloads of these services, which the next release creates again. Return when no pod of them runs."""
+        for kind in (_DEPLOYMENT, _CRON_JOB):
+            for each in self._of(names, kind):
+                self.client.delete(kind, self.namespace, _name(each))
+        self.stop(names, {})
+
     def start(self, workloads: Mapping[str, int]) -> None:
         self._scale(workloads)
 

@@ -1,0 +1,90 @@
+---
+# ansible-playbook playbooks/restore.yml -i prod [-e key=FILE] [-e to=2026-12-01T10:00:00Z] [-e history=NAME] [-e confirm=prod] [--check]
+# The part of restore.yml for the whole environment (docs/recovery.md): site.yml, with the saved secrets, data and release in place of new ones.
+# It needs only the git repository, the store and a key. After an interruption, repeat the command.
+- name: Rebuild the environment
+  hosts: all
+  gather_facts: false
+  vars_files: [vars.yml]
+  module_defaults:
+    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
+    slipway.platform.backup_rebuild:
+      site: "{{ lookup('slipway.platform.site') }}"
+      home: "{{ slipway.home }}"
+      plan: "{{ __rebuild.plan | default({}) }}"
+      scope: "{{ __slipway_scope }}"
+      services: "{{ slipway_services }}"
+  vars:
+    slipway_stage: rebuild
+    slipway_results:
+      [registry_result, image_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result,
+       release_result, backup_result]
+    __slipway_first: "{{ 'kind_result' not in __slipway_returned.results }}"
+  pre_tasks:
+    - name: End this play if a service is named
+      ansible.builtin.meta: end_play
+      when: service is defined
+
+    - name: Check the options
+      ansible.builtin.assert:
+        that: resource is not defined and ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0
+        fail_msg: "a rebuild has all roles and all lost data: leave out --tags, --skip-tags and -e resource, or name a service with -e service=NAME"
+        quiet: true
+      tags: always
+      when: service is not defined
+
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
+
+  tasks:
+    - name: Ensure the certificates of the local services
+      slipway.platform.local_ca:
+        path: "{{ slipway_state_dir }}/tls"
+        certificates: "{{ slipway.certificates }}"
+
+    - name: Ensure the registry
+      ansible.builtin.import_tasks: tasks/registry.yml
+
+    - name: Ensure the cluster, its services and their data
+      ansible.builtin.import_tasks: tasks/provision.yml
+      vars:
+        postgres_restore: "{{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.server else {} }}"
+
+    - name: Ensure the released images
+      slipway.platform.backup_rebuild:
+        step: images
+      register: __rebuild_saved
+
+    - name: Keep the services as they were released
+      ansible.builtin.import_tasks: tasks/rebuild/released.yml
+
+    - name: Note the way to the environment
+      ansible.builtin.import_tasks: tasks/door.yml
+
+    - name: Release the services
+      ansible.builtin.include_tasks: tasks/release.yml
+      vars:
+        release_services: "{{ slipway.services }}"
+        release_images: "{{ slipway.kept.images }}"
+        release_imported: "{{ slipway.kept.imported }}"
+        release_registry: "{{ slipway.registry_access }}"
+        rollout: full # no old version runs, with which steps could compare it
+      when: slipway.services | length > 0
+
+    - name: Add observability after a first release
+      ansible.builtin.include_tasks: tasks/answering.yml
+      when: __slipway_observes_last | default(false)
+
+    - name: Ensure the backups
+      ansible.builtin.import_tasks: tasks/backup.yml
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
+
+    - name: Save the rebuilt environment
+      slipway.platform.backup_rebuild:
+        step: finish
+
+    - name: Show how to reach the services
+      ansible.builtin.debug:
+        msg: "{{ [slipway_environment ~ ' is back'] + slipway.closing.requests.values() | list }}"

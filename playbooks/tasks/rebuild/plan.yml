@@ -1,0 +1,27 @@
+---
+# Sets __rebuild, and the services as they were released.
+- name: Show what comes back
+  slipway.platform.backup_rebuild:
+    step: plan
+    to: "{{ to | default('') | string }}"
+  register: __rebuild
+
+- name: Stop if there is nothing to do, or in check mode
+  ansible.builtin.meta: end_play
+  when: __rebuild.plan | length == 0 or ansible_check_mode
+
+- name: Ask first
+  ansible.builtin.import_tasks: ../consent.yml
+  vars:
+    __consent_action: "{{ __rebuild.change }}"
+    __consent_always: true
+    __consent_records: "{{ not __rebuild.plan.fresh }}"
+
+- name: Bring back the CA, the ledger, the keys and the embedded registry's images
+  slipway.platform.backup_rebuild:
+    step: files
+    registry_dir: "{{ registry_data_dir | default(slipway_state_dir ~ '/registry/data') if registry_provider == 'local' else '' }}"
+  register: __rebuild_saved
+
+- name: Keep the services as they were released
+  ansible.builtin.import_tasks: released.yml

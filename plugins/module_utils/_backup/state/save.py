@@ -1,0 +1,108 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Save the state and the released images of an environment; before a teardown also its parts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import save as parts
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state import images, live, losses, notes
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state.contents import State
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state.place import Place
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state.saved import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, found, remembered
+from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._errors import LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
+from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Access
+from ansible_collections.slipway.platform.plugins.module_utils._promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
+
+
+@dataclass(frozen=True)
+class Request:
+    """``key_files``: the files of signers, by setting. ``access``: to the environment's registry. ``hosts``: the registries with its images."""
+
+    key_files: Mapping[str, str]
+    access: Access
+    hosts: frozenset[str]
+    point: str = ""
+
+
+@dataclass(frozen=True)
+class Result:
+    """``saved``: a phrase for each thing that was new."""
+
+    saved: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+    @property
+    def changed(self) -> bool:
+        return bool(self.saved)
+
+
+def save(place: Place, request: Request, check_mode: bool, with_parts: str = "") -> Result:
+    """``with_parts``: also save the parts, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
+    cluster = place.cluster
+    store = found(place.given, place.progress) if cluster and remembered(place.given).history else None
+    if cluster is None or store is None or not store.history:
+        return Result()
+    noted = notes.read(cluster)
+    if noted.unfinished:
+        return Result(warnings=[f"nothing was saved, because a rebuild has not ended; its source, the history {noted.plan and noted.plan.history}, stays"])
+    now = losses.holders(place, cluster.client)
+    lost = losses.lost(noted.holders, now)
+    warnings = [f"{', '.join(lost)}: lost, and not saved again; the store keeps the last backup. To bring it back: {place.command('restore')}"] if lost else []
+    if {notes.SECRETS, notes.RELEASES} & set(lost):
+        return Result(warnings=warnings)
+    points = []
+    if with_parts and (intact := [part for part in place.parts if now[part.name] and part.name not in lost]):
+        points = [part.name for part in intact]
+        if not check_mode:
+            parts.save(place.site(store), intact, with_parts, quick=True)
+    done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
+    if not check_mode:
+        holders = {name: noted.holders[name] if name in lost else holder for name, holder in now.items() if holder or name in lost}
+        notes.write(cluster, replace(noted, history=noted.history if lost else store.history, holders=holders))
+    return Result([*points, *done.saved], [*warnings, *done.warnings])
+
+
+def _save_state(place: Place, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:
+    saved, state = Saved(store, place.progress), live.read_state(place, cluster, request.key_files)
+    state, warnings = _with_absent_keys(state, saved, request.key_files)
+    folder = place.site(None).results.get("registry", {}).get("data_dir")
+    with Ticker(place.progress).during("Saving secrets, records and images"):
+        # The images come first, so that each saved release finds its own.
+        new = {"the images": bool(folder) and saved.save_images(Path(str(folder)), check_mode)}
+        new["the secrets, records and CA"] = saved.save(state, request.point, check_mode)
+        if any(new.values()) and not check_mode:
+            warnings += _expire(saved, place)
+        if second := place.given.settings.registry:
+            serving = history.current(state.revisions)
+            running = images_of(serving.manifests if serving else ())
+            new[f"the images in {second.prefix}"], more = images.send(
+                images.released(state.revisions, request.hosts), running, second, request.access, check_mode
+            )
+            warnings += more
+    return Result([name for name, changed in new.items() if changed], warnings)
+
+
+def _with_absent_keys(state: State, saved: Saved, key_files: Mapping[str, str]) -> tuple[State, list[str]]:
+    """A run on a machine without a signer's key must not drop it from the backups."""
+    absent = key_files.keys() - state.keys.keys()
+    earlier = saved.load(saved.snapshots()[-1].id).keys if absent and saved.snapshots() else {}
+    warnings = [f"{name} is not saved, because this machine has no file {key_files[name]}" for name in sorted(absent - earlier.keys())]
+    return replace(state, keys={**state.keys, **{name: earlier[name] for name in absent & earlier.keys()}}), warnings
+
+
+def _expire(saved: Saved, place: Place) -> list[str]:
+    try:
+        saved.expire(place.given.settings.keep, utc_now())
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        return [f"old secrets and records stay in the store until a later run: {error.message}"]
+    return []

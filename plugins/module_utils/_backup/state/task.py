@@ -1,0 +1,74 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The modules ``backup_state``, ``backup_start`` and ``backup_rebuild``."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state import rebuild, save, start
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state.notes import Plan
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state.place import Place
+from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._oci import access
+from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+
+
+def backup_state(params: dict[str, Any], check_mode: bool, progress: Progress) -> save.Result:
+    place, last = _place(params, progress), params["before"] == "teardown"
+    try:
+        return save.save(place, _saving(params), check_mode, f"teardown-{utc_now():%Y%m%d-%H%M%S}" if last else "")
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        if last:
+            loses = f"{place.command('teardown', save='false')}  # or lose the changes since the last backup"
+            said = f"nothing was removed, because the data can't be saved first: {error.message}\n  next:  mend that, and repeat this command\n  next:  {loses}"
+        else:
+            said = f"the run's changes are made, but not all are in the backups: {error.message}\n  next:  mend that, and run {place.command('backup')}"
+        if params["required"]:
+            raise type(error)(said, **error.facts) from None
+        return save.Result(warnings=[said])
+
+
+def backup_start(params: dict[str, Any], check_mode: bool, progress: Progress) -> start.Result:
+    request = start.Request(params["start"] == start.EMPTY, params["whole"], params["begins"], params["snapshot"])
+    return start.check(_place(params, progress), request, check_mode)
+
+
+def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress) -> rebuild.Result:
+    place, step = _place(params, progress), params["step"]
+    if step == "plan":
+        return rebuild.plan(place, params["to"].strip(), params["site"].get("history") or "")
+    if check_mode:
+        return rebuild.Result()
+    if not params["plan"]:
+        raise InvalidInput(f"the step {step} needs plan: pass the result of the step plan")
+    steps, scope, services = rebuild.Rebuild(place, Plan(**params["plan"])), params["scope"], params["services"]
+    return {
+        "files": lambda: steps.files(_saving(params), scope, services, params["registry_dir"]),
+        "records": steps.records,
+        "data": lambda: steps.data(params["start"] == start.EMPTY, params["damaged"]),
+        "images": lambda: steps.images(_saving(params), scope, services),
+        "finish": lambda: steps.finish(_saving(params)),
+    }[step]()
+
+
+def _place(params: Mapping[str, Any], progress: Progress) -> Place:
+    if not params["home"]:
+        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
+    return Place(params["site"], Home.of(params["home"]), progress)
+
+
+def _saving(params: Mapping[str, Any]) -> save.Request:
+    signers = params["site"]["signers"].items()
+    files = {f"{name}.{key}": str(Path(signer[key]).expanduser()) for name, signer in signers for key in ("key_file", "password_file") if signer.get(key)}
+    registry, defaults = params["site"]["registry"], {name: each.get("default") for name, each in access.OPTIONS.items()}
+    # A stale result may name files that are gone.
+    given = {key: registry[key] for key in ("ca_file", "auth_file") if Path(registry.get(key) or "").is_file()}
+    hosts = frozenset(str(registry.get(key) or "").partition("/")[0] for key in ("host", "promoted"))
+    return save.Request(files, access.access(defaults | given | {"aws_profile": registry.get("aws_profile") or ""}), hosts, params.get("point", ""))
