@@ -20,5 +20,6 @@
     postgres_standby_region: "{{ (slipway_backups | default({}, true)).standby.region | default('') }}"
     postgres_network: "{{ slipway.network if postgres_provider == 'rds' else {} }}"
     postgres_ca_file: "{{ slipway_state_dir }}/rds/ca.crt"
+    postgres_backups: "{{ slipway.backups }}"
     postgres_tags: "{{ slipway.tags }}"
   tags: postgres

@@ -12,6 +12,8 @@
     name: slipway.platform.postgres
     tasks_from: prefetch
     apply: {tags: postgres}
+  vars:
+    postgres_backups: "{{ slipway.backups }}"
   tags: postgres
 
 - name: Start building the Redis images in the background

@@ -7,7 +7,7 @@ from __future__ import annotations
 import dataclasses
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -27,12 +27,14 @@ def chosen(major: int) -> dict[str, object]:
 
 
 @contextmanager
-def unpacked(major: int) -> Iterator[Programs]:
+def unpacked(major: int, more: Sequence[str] = ()) -> Iterator[Programs]:
     """Unpack the image into a folder that every user may read. A machine that has never built it needs Debian's mirror, and mmdebstrap.
 
     Each program is a script that starts the real one with the image's own C library, which may be newer than this machine's.
+    ``more``: further packages, each with a program of its name.
     """
-    image = debian.Image.from_params(variable("postgres", "__postgres_images[0]", __postgres_version=chosen(major)))
+    params = variable("postgres", "__postgres_images[0]", __postgres_version=chosen(major))
+    image = debian.Image.from_params(params | {"packages": list(dict.fromkeys([*params["packages"], *more]))})
     kept = catalog.keep(catalog.Request([image], _artifacts.cache_dir())).images[image.name]
     layer = max(Path(kept.layout).glob("blobs/*/*"), key=lambda blob: blob.stat().st_size)
     with tempfile.TemporaryDirectory(prefix=f"postgresql-{major}-") as name:
@@ -43,7 +45,7 @@ def unpacked(major: int) -> Iterator[Programs]:
         folder = root / f"usr/lib/postgresql/{major}/bin"
         real = folder.rename(folder.with_name("real"))
         folder.mkdir()
-        for program in real.iterdir():
+        for program in [*real.iterdir(), *(root / "usr/bin" / name for name in more)]:
             (folder / program.name).write_text(f'#!/bin/sh\nexec {loader} --library-path {loader.parent} --argv0 {folder / program.name} {program} "$@"\n')
             (folder / program.name).chmod(0o755)
         yield Programs(folder, next(each for each in kept.packages if each.startswith(f"postgresql-{major}=")).partition("=")[2].partition("-")[0])

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from typing import IO
 
@@ -30,10 +30,14 @@ exit $status
 def dump(path: Path, form: str, login: Login, programs: Programs) -> int:
     """Return the number of bytes. A name that ends with .gz gets a gzipped plain dump; a custom one is compressed anyway."""
     packed = ["--compress=6"] if form == "plain" and path.suffix == ".gz" else []
-    options = [f"--format={form}", *packed, "--no-owner", "--no-privileges", "--lock-wait-timeout=60s"]
-    argv, first = login.command("sh", "-c", _WATCHED, "sh", "pg_dump", *options)
-    with _written(path) as file, programs.output("pg_dump", argv, [first.encode()], hold=True) as output:
+    with _written(path) as file, streamed(login, programs, f"--format={form}", *packed, "--no-privileges") as output:
         return sum(map(file.write, iter(lambda: output.read(MIB), b"")))
+
+
+def streamed(login: Login, programs: Programs, *options: str) -> AbstractContextManager[IO[bytes]]:
+    """Yield the output of pg_dump, as ``Programs.output`` does."""
+    argv, first = login.command("sh", "-c", _WATCHED, "sh", "pg_dump", *options, "--no-owner", "--lock-wait-timeout=60s")
+    return programs.output("pg_dump", argv, [first.encode()], hold=True)
 
 
 @contextmanager

@@ -24,8 +24,13 @@ _TOO_OLD = "\nThis psql is too old to run a dump safely. Raise postgres_image_ge
 
 def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs) -> tuple[dict[str, int], list[str]]:
     """Return the number of statements that were left out, by their subject, and warnings."""
+    stage = staging.Staging(database)
+    return staged(stream, stage, staging.look(psql, database), psql, programs, stage.swap())
+
+
+def staged(stream: IO[bytes], stage: staging.Staging, found: staging.Found, psql: InPod, programs: Programs, last: str) -> tuple[dict[str, int], list[str]]:
+    """Load a dump into the new database, and then run ``last``, which gives that database another name. Return the same as ``load``."""
     form, dump = source.recognize(stream)
-    found, stage = staging.look(psql, database), staging.Staging(database)
     adapter, loader = Adapter(found.trusted, found.extensions), Credential(stage.name, secrets.token_hex(24))
     lines = source.lines(form, dump, programs)
     try:
@@ -34,9 +39,9 @@ def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs) -> t
         psql(stage.hand_over())
     except SlipwayError as error:
         hints = _lacking(adapter) if "does not exist" in error.message else []
-        raise type(error)("\n".join([f"the dump was not loaded, and {database} is unchanged: {error.message}", *hints])) from None
+        raise type(error)("\n".join([f"the dump was not loaded, and {stage.database} is unchanged: {error.message}", *hints])) from None
     else:
-        psql(stage.swap())
+        psql(last)
     finally:
         with suppress(ValueError):  # a thread still waits for the next line
             lines.close()

@@ -29,7 +29,7 @@ SELECT jsonb_build_object(
 _SWAP = """\
 BEGIN FOR attempt IN REVERSE 5..0 LOOP BEGIN
   PERFORM pg_stat_clear_snapshot();
-  PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = {name} AND usesysid IS NOT NULL;
+  PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN ({names}) AND usesysid IS NOT NULL;
   ALTER DATABASE {live} RENAME TO {old};
   ALTER DATABASE {new} RENAME TO {live};
   RETURN;
@@ -90,5 +90,10 @@ class Staging:
         return f"{script}REASSIGN OWNED BY {new} TO {owner};\nDROP OWNED BY {new};\n"
 
     def swap(self) -> str:
-        block = _SWAP.format(name=literal(self.database), live=identifier(self.database), new=identifier(self.name), old=self._old)
-        return f"DO {literal(block)};\n"
+        return exchange(self.database, self.name, f"{self.database}.old")
+
+
+def exchange(live: str, new: str, old: str) -> str:
+    """Return the statement that renames the database ``live`` to ``old``, and ``new`` to ``live``."""
+    block = _SWAP.format(names=f"{literal(live)}, {literal(new)}", live=identifier(live), new=identifier(new), old=identifier(old))
+    return f"DO {literal(block)};\n"

@@ -17,6 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import
 from ansible_collections.slipway.platform.plugins.module_utils._programs.pins import POSTGRES
 
 ANNOTATION = "slipway.platform/postgres-version"
+HISTORY = "slipway.platform/backup-history"
+"""Annotation of a pod with backups: the history in which it saves."""
 UNRECORDED = 15
 """The version of all servers that were created before versions were recorded."""
 _PACKAGED = " or ".join(f'"{major}"' for major in POSTGRES)
@@ -24,10 +26,11 @@ _PACKAGED = " or ".join(f'"{major}"' for major in POSTGRES)
 
 @dataclass(frozen=True)
 class Existing:
-    """A server's data. ``image``: the image of its StatefulSet; empty if only the claim is left."""
+    """A server's data. ``image``: the image of its StatefulSet; empty if only the claim is left. ``saved``: whether that image takes backups."""
 
     major: int
     image: str = ""
+    saved: bool = False
 
 
 @dataclass(frozen=True)
@@ -47,6 +50,7 @@ def read(client: Client, namespace: str) -> Existing | None:
     """Return the server in a namespace, or None if it has no data."""
     holder = client.get(BUILT_IN["apps", "v1", "StatefulSet"], namespace, "postgres")
     image = holder["spec"]["template"]["spec"]["containers"][0]["image"] if holder else ""
+    saved = holder is not None and HISTORY in holder["spec"]["template"].get("metadata", {}).get("annotations", {})
     if holder is None and client.get(BUILT_IN["", "v1", "PersistentVolumeClaim"], namespace, "data-postgres-0"):
         holder = client.get(BUILT_IN["", "v1", "Namespace"], None, namespace)
     if holder is None:
@@ -54,7 +58,7 @@ def read(client: Client, namespace: str) -> Existing | None:
     recorded = holder["metadata"].get("annotations", {}).get(ANNOTATION, str(UNRECORDED))
     if recorded not in map(str, POSTGRES):
         raise Conflict(f"the server in the namespace {namespace} has PostgreSQL {recorded!r} ({ANNOTATION}), which this Slipway lacks; use a newer Slipway")
-    return Existing(int(recorded), image)
+    return Existing(int(recorded), image, saved)
 
 
 def for_server(version: str, upgrades: str, existing: Existing | None) -> Result:

@@ -26,6 +26,9 @@ postgres_version: "17"
 postgres_upgrades: minor
 postgres_upgrade_timeout: 3600
 postgres_admin_extensions: [vector]
+postgres_backups: {}
+postgres_backup_hours: 6
+postgres_restore: {}
 
 # For Amazon RDS.
 postgres_name: ""

@@ -164,6 +164,22 @@ argument_specs:
         type: list
         elements: str
         default: [vector]
+      postgres_backups: &backups
+        description: >-
+          The backups of the environment (C(slipway.backups)). With them, the local server archives its log and saves itself. Turning them on or off
+          restarts it once.
+        type: dict
+        default: {}
+      postgres_backup_hours:
+        description: Hours between two backups of the local server. A restore replays the log since the last one, so fewer hours make it faster.
+        type: int
+        default: 6
+      postgres_restore:
+        description: >-
+          Restore the whole local server if its volume is empty. C(history) names the history to read, and C(to) a moment, a point or V(latest).
+          The server gets the major version of the backup.
+        type: dict
+        default: {}
       postgres_name:
         description: Name of the RDS instance and of all its resources. Required for V(rds). The playbooks default to C(slipway-<environment>).
         type: str
@@ -274,3 +290,4 @@ argument_specs:
       postgres_state: *state
       postgres_image_generation: *image_generation
       postgres_version: *version
+      postgres_backups: *backups

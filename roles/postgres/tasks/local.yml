@@ -5,24 +5,12 @@
     fail_msg: "postgres_provider is local: set postgres_tls to cert_file, key_file and ca_file"
     quiet: true
 
-- name: Choose the version of the server
-  slipway.platform.postgres_version_info:
-    kubeconfig: "{{ postgres_kubeconfig }}"
-    namespace: "{{ postgres_namespace }}"
-    version: "{{ postgres_version }}"
-    upgrades: "{{ postgres_upgrades }}"
-  register: __postgres_version
+- name: Ensure the images for the server's version
+  ansible.builtin.import_tasks: images.yml
 
-- name: Build the PostgreSQL images
-  slipway.platform.debian_image:
-    images: "{{ __postgres_images }}"
-    generation: "{{ postgres_image_generation }}"
-    registry:
-      host: "{{ postgres_registry.host }}"
-      ca_file: "{{ postgres_registry.ca_file | default(omit) }}"
-      auth_file: "{{ postgres_registry.auth_file | default(omit, true) }}"
-      aws_profile: "{{ postgres_registry.aws_profile | default(omit) }}"
-  register: __postgres_image
+- name: Prepare the server for backups
+  ansible.builtin.include_tasks: backups.yml
+  when: postgres_backups | length > 0
 
 - name: Ensure the data is ready for the new version
   ansible.builtin.include_tasks: upgrade.yml

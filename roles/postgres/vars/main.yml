@@ -23,6 +23,7 @@ __postgres_result_of:
     kept: "{{ __postgres_applied.kept | default([]) }}"
     image: "{{ __postgres_image.images.postgres.reference }}"
     psql: {namespace: "{{ postgres_namespace }}", pod: postgres-0}
+    backups: "{{ __postgres_parts }}"
     metrics: [{namespace: "{{ postgres_namespace }}", service: postgres-pods, port: "{{ __postgres_exporter_port }}"}]
   rds:
     host: "{{ __postgres_instance.endpoint }}"
@@ -48,39 +49,7 @@ __postgres_ca_bundle: >-
 
 __postgres_programs: /usr/lib/postgresql/{{ __postgres_version.major }}/bin
 __postgres_images:
-  - name: postgres
-    repository: slipway/postgres
-    suite: "{{ __postgres_version.suite }}"
-    packages: "{{ ['postgresql-' ~ __postgres_version.major, 'busybox', 'libc-bin', 'tzdata'] + __postgres_version.extensions }}"
-    # JIT compilation only speeds up long analytical queries, and its library is half of the image.
-    without: ["{{ __postgres_version.llvm }}", locales, postgresql-common, postgresql-client-common, sensible-utils, ssl-cert, sysvinit-utils]
-    remove:
-      - usr/lib/postgresql/{{ __postgres_version.major }}/lib/bitcode
-      - usr/lib/postgresql/{{ __postgres_version.major }}/lib/llvmjit.so
-      - usr/share/postgresql/{{ __postgres_version.major }}/man
-      - usr/share/zoneinfo/right
-    # initdb starts the server through a shell.
-    links:
-      - {src: busybox, dest: /usr/bin/sh}
-      - {src: busybox, dest: /usr/bin/chmod}
-      - {src: busybox, dest: /usr/bin/mv}
-      - {src: busybox, dest: /usr/bin/rm}
-    files:
-      - {content: "{{ lookup('slipway.platform.template', 'start.sh.j2') }}", dest: /usr/local/bin/start, mode: "0755"}
-    directories:
-      - {path: "{{ __postgres_volume }}", mode: "0700", uid: "{{ __postgres_uid }}", gid: "{{ __postgres_uid }}"}
-      - {path: /var/run/postgresql, mode: "0775", uid: "{{ __postgres_uid }}", gid: "{{ __postgres_uid }}"}
-    users:
-      - {name: postgres, uid: "{{ __postgres_uid }}", home: /var/lib/postgresql}
-      - {name: exporter, uid: "{{ __postgres_exporter_uid }}"}
-    config:
-      user: "{{ __postgres_uid }}:{{ __postgres_uid }}"
-      env: {PATH: "/usr/local/bin:{{ __postgres_programs }}:/usr/bin:/bin", LANG: C.UTF-8, PGHOST: /var/run/postgresql}
-      entrypoint: [/usr/local/bin/start]
-      exposed_ports: ["5432/tcp"]
-      # Fast shutdown: ends sessions and writes committed data. The default (SIGTERM) waits until all clients disconnect.
-      stop_signal: SIGINT
-      labels: {org.opencontainers.image.title: postgres, org.opencontainers.image.licenses: PostgreSQL}
+  - "{{ __postgres_server_image | combine(__postgres_backup_image if postgres_backups else {}, recursive=true, list_merge='append') }}"
   - name: postgres-exporter
     repository: slipway/postgres-exporter
     # An exporter knows only the statistics of the versions before it.
@@ -94,6 +63,78 @@ __postgres_images:
       entrypoint: [/usr/bin/prometheus-postgres-exporter]
       exposed_ports: ["9187/tcp"]
       labels: {org.opencontainers.image.title: postgres-exporter, org.opencontainers.image.licenses: Apache-2.0}
+__postgres_server_image:
+  name: postgres
+  repository: slipway/postgres
+  suite: "{{ __postgres_version.suite }}"
+  packages: "{{ ['postgresql-' ~ __postgres_version.major, 'busybox', 'libc-bin', 'tzdata'] + __postgres_version.extensions }}"
+  # JIT compilation only speeds up long analytical queries, and its library is half of the image.
+  without: ["{{ __postgres_version.llvm }}", locales, postgresql-common, postgresql-client-common, sensible-utils, ssl-cert, sysvinit-utils]
+  remove:
+    - usr/lib/postgresql/{{ __postgres_version.major }}/lib/bitcode
+    - usr/lib/postgresql/{{ __postgres_version.major }}/lib/llvmjit.so
+    - usr/share/postgresql/{{ __postgres_version.major }}/man
+    - usr/share/zoneinfo/right
+  # initdb starts the server through a shell.
+  links:
+    - {src: busybox, dest: /usr/bin/sh}
+    - {src: busybox, dest: /usr/bin/chmod}
+    - {src: busybox, dest: /usr/bin/mv}
+    - {src: busybox, dest: /usr/bin/rm}
+  files:
+    - {content: "{{ lookup('slipway.platform.template', 'start.sh.j2') }}", dest: /usr/local/bin/start, mode: "0755"}
+  directories:
+    - {path: "{{ __postgres_volume }}", mode: "0700", uid: "{{ __postgres_uid }}", gid: "{{ __postgres_uid }}"}
+    - {path: /var/run/postgresql, mode: "0775", uid: "{{ __postgres_uid }}", gid: "{{ __postgres_uid }}"}
+  users:
+    - {name: postgres, uid: "{{ __postgres_uid }}", home: /var/lib/postgresql}
+    - {name: exporter, uid: "{{ __postgres_exporter_uid }}"}
+  config:
+    user: "{{ __postgres_uid }}:{{ __postgres_uid }}"
+    env: {PATH: "/usr/local/bin:{{ __postgres_programs }}:/usr/bin:/bin", LANG: C.UTF-8, PGHOST: /var/run/postgresql}
+    # As process 1, the server takes each orphan that dies of a signal for a crash of its own, and restarts. pgBackRest leaves orphans.
+    entrypoint: "{{ (['/usr/bin/tini', '--'] if postgres_backups else []) + ['/usr/local/bin/start'] }}"
+    exposed_ports: ["5432/tcp"]
+    # Fast shutdown: ends sessions and writes committed data. The default (SIGTERM) waits until all clients disconnect.
+    stop_signal: SIGINT
+    labels: {org.opencontainers.image.title: postgres, org.opencontainers.image.licenses: PostgreSQL}
+# Additions to the image for backups.
+__postgres_backup_image:
+  packages: [pgbackrest, tini, ca-certificates]
+  links:
+    - {src: busybox, dest: /usr/bin/awk}
+    - {src: busybox, dest: /usr/bin/df}
+    - {src: busybox, dest: /usr/bin/sleep}
+  files:
+    - {content: "{{ lookup('ansible.builtin.file', 'backup/backup.sh', rstrip=false) }}", dest: /usr/local/bin/backup, mode: "0755"}
+    - {content: "{{ lookup('ansible.builtin.file', 'backup/backup.sql', rstrip=false) }}", dest: /usr/local/bin/backup.sql}
+    - {content: "{{ lookup('ansible.builtin.file', 'backup/pgbackrest.sh', rstrip=false) }}", dest: /usr/local/bin/pgbackrest, mode: "0755"}
+  config:
+    # Since version 2.46, which Debian 12 lacks, a backup can store only the changed blocks of a file.
+    env: "{{ __postgres_pgbackrest | combine({'PGBACKREST_REPO1_BLOCK': 'y'} if __postgres_version.major > 15 else {}) }}"
+__postgres_pgbackrest:
+  PGBACKREST_STANZA: main
+  PGBACKREST_PG1_PATH: "{{ __postgres_volume }}/{{ __postgres_version.major }}"
+  PGBACKREST_PG1_SOCKET_PATH: /var/run/postgresql
+  PGBACKREST_PG1_USER: postgres
+  PGBACKREST_LOCK_PATH: /tmp/pgbackrest
+  PGBACKREST_SPOOL_PATH: /tmp/pgbackrest
+  PGBACKREST_LOG_LEVEL_FILE: "off"
+  PGBACKREST_LOG_LEVEL_CONSOLE: "off"
+  PGBACKREST_LOG_LEVEL_STDERR: warn
+  PGBACKREST_COMPRESS_TYPE: zst
+  PGBACKREST_START_FAST: "y"
+  # A process and a connection for each small segment could not keep up with a bulk load.
+  PGBACKREST_ARCHIVE_ASYNC: "y"
+  PGBACKREST_REPO1_BUNDLE: "y"
+  # By time, the newest full backup never expires. backup.sh decides when to expire.
+  PGBACKREST_REPO1_RETENTION_FULL_TYPE: time
+  PGBACKREST_EXPIRE_AUTO: "n"
+# These are arguments of the server, so that ALTER SYSTEM can't end archiving, and the copy of an upgrade does not archive.
+__postgres_archiving: " -c archive_mode=on -c archive_command='pgbackrest archive-push %p'"
+# Each heartbeat closes a segment, which is written and replayed whole.
+__postgres_segments: --wal-segsize=1
+__postgres_metrics: "{{ lookup('ansible.builtin.file', 'backup/metrics.yml') }}"
 
 # Client pod that runs SQL on a server outside the cluster: psql, and a shell that passes it the password.
 __postgres_client: postgres-client
@@ -168,9 +209,18 @@ __postgres_parameters:
 __postgres_conf: "{{ lookup('slipway.platform.template', 'postgresql.conf.j2') }}"
 __postgres_hba: "{{ lookup('slipway.platform.template', 'pg_hba.conf.j2') }}"
 # The server only reads these files when it starts, so a change replaces the pod. It reloads its certificate while running.
-__postgres_configuration: "{{ (__postgres_conf ~ __postgres_hba) | hash('sha256') | truncate(16, true, '') }}"
+__postgres_configuration: "{{ (__postgres_conf ~ __postgres_hba ~ (__postgres_metrics if postgres_backups else '')) | hash('sha256') | truncate(16, true, '') }}"
 # tasks/upgrade.yml sets __postgres_old, until the copy is equal.
 __postgres_server: "{{ __postgres_old | default({'major': __postgres_version.major, 'image': __postgres_image.images.postgres.reference}) }}"
+__postgres_saved: "{{ postgres_backups | length > 0 and __postgres_server.saved | default(true) }}"
+__postgres_store: "{{ __postgres_access if postgres_backups else {} }}"
+# Each database is a part. Without any, the claim must still be declared.
+__postgres_parts: >-
+  {%- set parts, claim = [], {'namespace': postgres_namespace, 'claim': 'data-postgres-0'} -%}
+  {%- for each in __postgres_databases.bindings -%}
+  {%-   set _ = parts.append(dict(claim, name=each.secret, kind='postgres', database=each.database, service=each.service, resource=each.resource)) -%}
+  {%- endfor -%}
+  {{ parts or [dict(claim, name='postgres', dispensable='no service has a database')] }}
 # The module postgres_version_info reads this record.
 __postgres_recorded: {slipway.platform/postgres-version: "{{ __postgres_server.major | string }}"}
 __postgres_objects: "{{ lookup('slipway.platform.template', 'objects.yml.j2') | from_yaml_all | select | list }}"

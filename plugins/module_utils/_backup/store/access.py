@@ -132,6 +132,7 @@ class Grant:
 
     def _pgbackrest(self) -> tuple[dict[str, str], dict[str, str]]:
         bucket, plain, secret = self.bucket, {"CIPHER_TYPE": "aes-256-cbc", "TYPE": "posix", "PATH": _REPOSITORY}, {"CIPHER_PASS": "password"}
+        plain["RETENTION_FULL"] = str(self.store.given.settings.keep.days)
         if bucket:
             server = urlsplit(self._endpoint)
             plain |= {"TYPE": "s3", "PATH": self._in_bucket, "S3_BUCKET": bucket.name, "S3_REGION": bucket.region, "S3_ENDPOINT": str(server.hostname)}

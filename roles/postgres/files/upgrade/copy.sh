@@ -1,7 +1,7 @@
 #!/bin/sh
 # Copies all data of a running server to a folder for this version of PostgreSQL, and compares the two. The old server is only read.
 #   OLD, NEW    the data folders         PGHOST, OLD_PORT    the old server's socket; nobody else uses it
-#   CONFIG      the folder of postgresql.conf and pg_hba.conf
+#   CONFIG      the folder of postgresql.conf and pg_hba.conf         SEGMENTS    initdb's option for the size of the log's files, if any
 # The copy is "$NEW.new" while it grows, and "$NEW.compared" once it is equal. Each start discards both: the old server may have served since.
 set -euo pipefail
 umask 0077
@@ -37,7 +37,7 @@ needed=$(du -sk "$OLD" | awk '{print int($1 / 1024) + 1}')
 free=$(df -Pk "$OLD" | awk 'NR == 2 {print int($4 / 1024)}')
 [ "$free" -gt "$needed" ] || fail "The copy needs $needed MiB, but the volume has $free MiB free: enlarge its claim."
 
-initdb --pgdata="$NEW.new" --username=postgres --encoding=UTF8 --locale=C.UTF-8 --auth=reject --data-checksums --no-instructions >/dev/null
+initdb --pgdata="$NEW.new" --username=postgres --encoding=UTF8 --locale=C.UTF-8 --auth=reject --data-checksums --no-instructions ${SEGMENTS:+"$SEGMENTS"} >/dev/null
 cp "$OLD/postgresql.auto.conf" "$NEW.new/"
 # With the real configuration, so that a parameter which this version lacks stops the upgrade.
 pg_ctl start --pgdata="$NEW.new" --log="$work/server.log" --timeout=300 >/dev/null \

@@ -1,0 +1,100 @@
+#!/bin/sh
+# Backs up the server in this pod. The variables PGBACKREST_* name the data and the repository.
+#   backup watch    write the heartbeat, and save whenever a backup is due
+#   backup save     save now
+#   backup vacant   succeed only if the repository surely has no backup
+# BACKUP_HOURS: time between backups. BACKUP_IMAGE: this image, which each backup names, because only its version opens the data.
+set -u
+sql() { psql --no-psqlrc --quiet --no-align --tuples-only --set=ON_ERROR_STOP=1 --username=postgres --dbname=postgres "$@"; }
+ask() { sql --command "SELECT $1 FROM slipway.backup"; }
+prepare() { sql --single-transaction --file "${0%/*}/backup.sql"; }
+
+# The status 50 means that another backup is running.
+patiently() {
+    while said=$(pgbackrest "$@" 2>&1); status=$?; [ $status = 50 ]; do sleep 2; done
+    [ -z "$said" ] || printf '%s\n' "$said" >&2
+    return $status
+}
+
+note() {
+    sql <<'END'
+\set info `pgbackrest info --output=json`
+CALL slipway.note(:'info');
+END
+}
+
+# A repository belongs to one server. It passes to another one only by an upgrade, or while it has no backup.
+claim() {
+    note || return
+    [ "$(ask "newest IS NOT NULL AND major = current_setting('server_version_num')::int / 10000")" = t ] && return
+    patiently stanza-create 2>/dev/null || patiently stanza-upgrade || patiently stanza-create
+}
+
+take() {
+    claim || return
+    type=$(ask "CASE WHEN newest_full > now() - least(7, $PGBACKREST_REPO1_RETENTION_FULL) * interval '1 day' THEN 'incr' ELSE 'full' END") &&
+        patiently backup --type="$type" --archive-timeout=300 --annotation="image=$BACKUP_IMAGE" && note
+}
+
+# pgBackRest calls a backup with damaged pages a success, and would expire the sound ones for it.
+save() {
+    failed=true
+    take && taken=true || taken=false
+    if $taken; then
+        case $(ask damaged) in
+            f) patiently expire && failed=false ;;
+            t) echo "The backup has damaged pages, so older backups are kept: see docs/backups.md, 'PostgreSQL'." >&2; failed=false ;;
+        esac
+    fi
+    sql --command "UPDATE slipway.backup SET failed = $failed"
+    $taken
+}
+
+beat() {
+    free=$(df -Pk "$PGBACKREST_PG1_PATH" | awk 'NR == 2 {print $4}')
+    sql --command "CALL slipway.beat($free * 1024::bigint)"
+}
+
+# Each start saves: the log may have a gap from a time without backups, and a restored server is on a new timeline.
+schedule() {
+    pause=5 due=t
+    while :; do
+        if [ "$due" = f ] || save; then
+            pause=5
+            sleep 60
+            due=$(ask "newest < now() - $BACKUP_HOURS * interval '1 hour'")
+        else
+            sleep $pause
+            pause=$((pause < 300 ? pause * 2 : 600))
+        fi
+    done
+}
+
+# This never ends: a container that stops would take the server out of its Service.
+watch() {
+    until pg_isready --quiet && prepare; do sleep 1; done
+    schedule &
+    while :; do
+        sleep "${BACKUP_BEAT_SECONDS:-10}" &
+        period=$!
+        until beat; do sleep 1; prepare; done
+        wait $period
+    done
+}
+
+# The codes 1 to 3 mean: no repository, no backup, no list of backups. With a store that can't be read, info succeeds, too.
+vacant() {
+    info=$(pgbackrest info --output=json) || return
+    case $info in
+        *'"label":'*) return 66 ;;
+        *'"status":{"code":'[123],*) return 0 ;;
+    esac
+    pgbackrest info >&2
+    return 1
+}
+
+case ${1-} in
+    save) prepare && save ;;
+    watch | vacant) "$1" ;;
+    *) echo "usage: backup watch|save|vacant" >&2; exit 2 ;;
+esac

@@ -1,0 +1,19 @@
+---
+- name: Choose the version of the server
+  slipway.platform.postgres_version_info:
+    kubeconfig: "{{ postgres_kubeconfig }}"
+    namespace: "{{ postgres_namespace }}"
+    version: "{{ postgres_version }}"
+    upgrades: "{{ postgres_upgrades }}"
+  register: __postgres_version
+
+- name: Build the PostgreSQL images
+  slipway.platform.debian_image:
+    images: "{{ __postgres_images }}"
+    generation: "{{ postgres_image_generation }}"
+    registry:
+      host: "{{ postgres_registry.host }}"
+      ca_file: "{{ postgres_registry.ca_file | default(omit) }}"
+      auth_file: "{{ postgres_registry.auth_file | default(omit, true) }}"
+      aws_profile: "{{ postgres_registry.aws_profile | default(omit) }}"
+  register: __postgres_image
