@@ -64,7 +64,7 @@ def _began(site: Site) -> datetime:
 def _parts(site: Site, objectives: Objectives, began: datetime) -> Iterator[Finding]:
     for kind, parts in by_kind(declared(site.results), site):
         try:
-            judged = [judge.backup(kept, objectives, began, utc_now()) for kept in kind.kept(parts)]
+            judged = [judge.backup(kept, objectives, began, utc_now()) for kept in kind.kept(parts, flush=False)]
         except SlipwayError as error:
             judged = [(Verdict.UNKNOWN, error.message)] * len(parts)
         yield from (_finding(part.name, _BACKUP, each) for part, each in zip(parts, judged, strict=True))
