@@ -314,6 +314,13 @@ suites:
     packages: [_k8s, _secrets, _servers]
     paths: [playbooks/tasks/keeping.yml, playbooks/tasks/unused.yml, tests/failed_releases]
     cost: 3000
+  backups:
+    command: pytest -q --numprocesses=0 tests/backups
+    cleanup: ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true; rm -rf .slipway-backups/backups .slipway-backups/backups.key
+    roles: [backup]
+    packages: [_backup]
+    paths: [playbooks/drill.yml, tests/backups]
+    cost: 1500
   conformance:
     command: make conformance
     cleanup: make conformance ARGS=--down

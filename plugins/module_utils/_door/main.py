@@ -119,6 +119,10 @@ def _clone(place: Place, line: Line) -> int:
     _play(place, "clone", line.options | {"service": line.service})
 
 
+def _drill(place: Place, line: Line) -> int:
+    _play(place, "drill", _with_key(line))
+
+
 def _with_key(line: Line) -> dict[str, str]:
     """Return the options for a playbook, which runs in the project's folder."""
     return line.options | ({"key": str(Path(line.options["key"]).expanduser().absolute())} if "key" in line.options else {})
@@ -284,6 +288,7 @@ _VERBS: Mapping[str, Callable[[Place, Line], int]] = {
     "points": _backup,
     "restore": _restore,
     "clone": _clone,
+    "drill": _drill,
     "secret": _secret,
     "open": _open,
     "kubectl": _kubectl,

@@ -1,0 +1,36 @@
+---
+# ansible-playbook playbooks/drill.yml -i prod [-e key=FILE] [-e deadline=600]
+# Restores all backups into a closed namespace, compares them with their source, starts the released services on them, and records the outcome.
+# It takes no Lease, so that it keeps no release or rollback waiting.
+- name: Prove the backups
+  hosts: all
+  gather_facts: false
+  vars_files: [vars.yml]
+  module_defaults:
+    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
+  vars:
+    slipway_stage: drill
+    slipway_needs: [cluster_result]
+    slipway_reads: true
+  pre_tasks:
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
+
+  tasks:
+    - name: Restore, compare and start
+      slipway.platform.backup_drill:
+        site: "{{ lookup('slipway.platform.site') }}"
+        home: "{{ slipway.home }}"
+        namespace: "{{ slipway.namespaces.backup }}-drill"
+        own_namespaces: "{{ slipway.namespaces.values() | list + slipway.charts | map(attribute='namespace') | list }}"
+        timeout: "{{ deadline | default(omit) }}"
+      register: __drill
+
+    - name: Record the outcome
+      ansible.builtin.import_tasks: tasks/drilled.yml
+      when: not ansible_check_mode
+
+    - name: Stop if a check has failed
+      ansible.builtin.fail:
+        msg: "the drill has failed, so do not rely on these backups:\n{{ __drill.report }}"
+      when: __drill.report | length > 0

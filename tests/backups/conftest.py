@@ -1,0 +1,18 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The environment for all tests, with a first backup of every part."""
+
+from __future__ import annotations
+
+import pytest
+from backups.world import STATE, World
+
+
+@pytest.fixture(scope="session")
+def world() -> World:
+    made = World()
+    if not (STATE / "kubeconfig").exists():
+        done = made.run("site.yml")
+        assert done.returncode == 0, done.stdout
+        made.save()
+    return made
