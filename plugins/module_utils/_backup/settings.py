@@ -34,7 +34,10 @@ VARIABLE: dict[str, Any] = {
         "keep": {"type": "str", "default": "35d"},
         "objectives": {
             "type": "dict",
-            "options": {name: {"type": "str", "default": text} for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"), ("drill", "7d"))},
+            "options": {
+                name: {"type": "str", "default": text}
+                for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"), ("drill", "7d"), ("dumps_rpo", "1d"))
+            },
         },
         "standby": {"type": "dict", "options": _texts("region")},
         "drill": {"type": "dict", "options": {"skip_start": {"type": "list", "elements": "str"}}},
@@ -109,12 +112,16 @@ class Registry:
 
 @dataclass(frozen=True)
 class Objectives:
-    """The most data to lose of PostgreSQL (``rpo``) and of all else (``files_rpo``), the longest time for a restore, and between two drills."""
+    """The most data to lose of PostgreSQL (``rpo``) and of all else (``files_rpo``), the longest time for a restore, and between two drills.
+
+    ``dumps_rpo``: the most data to lose of RDS together with its account.
+    """
 
     rpo: timedelta
     files_rpo: timedelta
     rto: timedelta
     drill: timedelta = timedelta(days=7)
+    dumps_rpo: timedelta = timedelta(days=1)
 
 
 @dataclass(frozen=True)

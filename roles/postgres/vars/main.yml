@@ -32,6 +32,7 @@ __postgres_result_of:
     psql: {namespace: "{{ postgres_namespace }}", pod: "{{ __postgres_client_pod }}", administrator: "{{ __postgres_administrator }}"}
     instance_arn: "{{ __postgres_instance.arn }}"
     secret_arn: "{{ __postgres_instance.secret_arn }}"
+    backups: "{{ __postgres_rds_parts }}"
     engine_version: "{{ __postgres_instance.engine_version }}"
     # This machine cannot reach the instance, so RDS is asked for its certificate and CA.
     certificates:
@@ -168,6 +169,13 @@ __postgres_client_images:
 __postgres_client_objects: "{{ lookup('slipway.platform.template', 'client.yml.j2') | from_yaml_all | select | list }}"
 
 __postgres_kms_key: "{{ postgres_kms_key or (__postgres_key['keys'].values() | first).arn }}"
+__postgres_rds_parts: >-
+  {%- set parts = [] -%}
+  {%- for each in __postgres_databases.bindings -%}
+  {%-   set part = {'name': each.secret, 'kind': 'rds', 'namespace': postgres_namespace} -%}
+  {%-   set _ = parts.append(dict(part, database=each.database, service=each.service, resource=each.resource)) -%}
+  {%- endfor -%}
+  {{ parts }}
 __postgres_replication: {region: "{{ postgres_standby_region }}", kms_key: "{{ (__postgres_standby_key['keys'].values() | first).arn }}"}
 __postgres_log_groups: >-
   {%- set items = [] -%}

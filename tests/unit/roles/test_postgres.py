@@ -18,7 +18,7 @@ INPUTS: dict[str, Any] = {
     "postgres_network": {"vpc_id": "vpc-1", "subnets": ["subnet-1", "subnet-2"], "security_groups": ["sg-1"], "cidrs": ["10.20.0.0/16"]},
     "__postgres_image": {"images": {"postgres-client": {"reference": "registry/slipway/postgres-client@sha256:abc"}}},
     "__postgres_instance": {"endpoint": "shop.rds.example", "arn": "arn:rds", "secret_arn": "arn:secret", "engine_version": "17.6", "pending": {}},
-    "__postgres_databases": {"bindings": [{"service": "hello"}], "orphans": []},
+    "__postgres_databases": {"bindings": [{"service": "hello", "resource": "db", "secret": "hello-db", "database": "hello_db"}], "orphans": []},
 }
 
 

@@ -33,7 +33,7 @@ TEARDOWN = {
     "iam": "DeleteRole",
     "kms": "ScheduleKeyDeletion",
     "logs": "DeleteLogGroup",
-    "rds": "DeleteDBInstance DeleteDBParameterGroup DeleteDBSubnetGroup",
+    "rds": "DeleteDBParameterGroup DeleteDBSubnetGroup",
     "sns": "DeleteTopic",
 }
 OF_OPTIONS_THAT_NO_ROLE_SETS = {
@@ -121,6 +121,9 @@ def test_the_role_may_attach_the_policies_that_the_roles_name():
         ("eks", "CreateCluster", {"name": "slipway-prod", "computeConfig": {"nodeRoleArn": f"{ROLES}slipway-admins"}}, "iam:PassRole"),
         ("eks", "CreateCluster", {"name": "shop", "tags": {"a": "b"}}, "eks:TagResource"),
         ("eks", "DeleteCluster", {"name": "slipway-prod"}, "eks:DeleteCluster"),
+        ("rds", "DeleteDBInstance", {"DBInstanceIdentifier": "slipway-prod-copy-drill-0a1b2c3d"}, None),
+        ("rds", "DeleteDBInstance", {"DBInstanceIdentifier": "slipway-prod"}, "rds:DeleteDBInstance"),
+        ("rds", "DeleteDBSnapshot", {"DBSnapshotIdentifier": "slipway-prod-final"}, "rds:DeleteDBSnapshot"),
         ("secretsmanager", "GetSecretValue", {"SecretId": "slipway/prod/api-key"}, None),
         ("secretsmanager", "GetSecretValue", {"SecretId": "payroll"}, "secret:payroll"),
     ],

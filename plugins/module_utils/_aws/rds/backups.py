@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.connection i
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import fields
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound
 
-SOURCE_TAG = "slipway:restored-from"
+SOURCE_TAG = "restored-from"  # a run removes the tags with the prefix slipway: that it does not set
 _COPY = r"-copy-([a-z][a-z0-9]*)-[0-9a-f]{8}"
 _STEM = 32  # an identifier has at most 63 characters, and a label 16
 
@@ -33,7 +33,7 @@ class Snapshot:
     at: datetime
     origin: str = ""
     version: str = ""
-    tags: Mapping[str, str] | None = None
+    tags: Mapping[str, str] = field(default_factory=dict, compare=False)
 
 
 @dataclass(frozen=True)
@@ -46,6 +46,11 @@ class Log:
     created: datetime
     first: datetime
     last: datetime
+
+    @property
+    def live(self) -> bool:
+        """Whether the instance exists in this region."""
+        return "SourceDBInstanceIdentifier" in self.source
 
 
 @dataclass(frozen=True)
@@ -174,4 +179,6 @@ def copy_label(name: str, instance: Mapping[str, Any], subnet_group: str) -> str
 
 def _run(aws: Aws, module: str, **options: Any) -> None:
     access = aws.access
-    _modules.RUN.run(f"amazon.aws.{module}", region=aws.region, profile=access.profile or None, endpoint_url=access.endpoint("rds"), **options)
+    # amazon.aws refuses a profile together with the keys of the shell.
+    profile = {"profile": access.profile, "access_key": "", "secret_key": "", "session_token": ""} if access.profile else {}
+    _modules.RUN.run(f"amazon.aws.{module}", region=aws.region, endpoint_url=access.endpoint("rds"), **profile, **options)

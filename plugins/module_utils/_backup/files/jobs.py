@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable, Mapping
+from datetime import timedelta
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -48,17 +49,19 @@ class Jobs:
     def client(self) -> Client:
         return Client(connect(self.site.kubeconfig), clock=self.site.clock.monotonic, sleep=self.site.clock.sleep)
 
-    def scheduled(self, part: Part, source: Source, check_mode: bool = False) -> tuple[list[Object], bool]:
+    def scheduled(self, part: Part, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
         work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
-        return [*manifests.needed(work), manifests.cron_job(work, self.site.store.given.settings.objectives.files_rpo)], bool(
+        return [*manifests.needed(work), manifests.cron_job(work, rpo or self.site.store.given.settings.objectives.files_rpo)], bool(
             work.access and work.access.changed
         )
 
     def save(self, part: Part, source: Source, name: str) -> Point:
         """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
         work = self._work_to_save(f"{_scheduled_name(part)}-{secrets.token_hex(3)}", part, source, name)
-        self.until_none(lambda: [each for each in needs.live(self.client, part.namespace, [POD], _saving(part)) if each["spec"].get("nodeName")], manifests.SECONDS)
+        self.until_none(
+            lambda: [each for each in needs.live(self.client, part.namespace, [POD], _saving(part)) if each["spec"].get("nodeName")], manifests.SECONDS
+        )
         # As a Job of the CronJob, it counts as its last success or failure.
         made = self._run(work, self.client.get(CRON_JOB, part.namespace, _scheduled_name(part)))["point"]
         return next(point for point in self.points(part) if point.id == made)
