@@ -44,6 +44,8 @@ OF_OPTIONS_THAT_NO_ROLE_SETS = {
     "logs": "AssociateKmsKey DisassociateKmsKey",
     "secretsmanager": "DeleteResourcePolicy GetResourcePolicy PutResourcePolicy RemoveRegionsFromReplication ReplicateSecretToRegions",
 }
+# Calls of amazon.aws's modules, which the core runs.
+OF_AMAZON_AWS = {"rds:CreateDBSnapshot", "rds:DeleteDBSnapshot", "rds:RestoreDBInstanceFromDBSnapshot"}
 WITHHELD = {f"{prefix}:{name}" for table in (TEARDOWN, OF_OPTIONS_THAT_NO_ROLE_SETS) for prefix, names in table.items() for name in names.split()}
 
 
@@ -89,7 +91,7 @@ def granted():
 
 def test_the_permissions_are_those_of_the_calls_in_the_code():
     requests = [(method, kind, rest) for method in ("GET", "HEAD", "POST", "PUT") for kind in ("manifests", "blobs", "tags") for rest in ("", "uploads/")]
-    needed = called() | {"iam:PassRole"} | {action for each in requests for action in ecr_access.actions(*each)}
+    needed = called() | OF_AMAZON_AWS | {"iam:PassRole"} | {action for each in requests for action in ecr_access.actions(*each)}
     assert sorted(needed - WITHHELD - granted()) == [], f"allow these in {role.FILES}, or list them above if no job of the pipeline needs them"
     assert sorted(granted() - (needed - WITHHELD)) == [], f"no call needs these: remove them from {role.FILES}"
 
