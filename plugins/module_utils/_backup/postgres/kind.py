@@ -43,7 +43,7 @@ class Postgres:
         if not (server.serves(pod := self._pod()) and server.history(pod)):
             raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run site.yml")
         live = self._live
-        if not quick or not live.read().covers(mark.mark(live.psql, "slipway")[0]):
+        if not quick or not (prove or live.read().covers(mark.mark(live.psql, "slipway")[0])):  # a drill must not repair what it tests
             with self._ticker.during("Saving PostgreSQL"):
                 live.save()
         with self._ticker.during("Counting the rows of PostgreSQL" if prove else "Archiving the log of PostgreSQL"):

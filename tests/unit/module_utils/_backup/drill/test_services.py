@@ -65,7 +65,8 @@ def release(api, golden):
 
 @pytest.mark.parametrize("golden", ["default", "rich"])
 def test_a_twin_refers_to_nothing_live(api, client, golden):
-    names = {each["metadata"]["name"] for each in release(api, golden) if each["kind"] == "Deployment"}
+    manifests = release(api, golden)
+    names = {each["metadata"]["name"] for each in manifests if each["kind"] == "Deployment"}
     released = services.read(client, "hello", names, ())
     assert released.services
     copied = {twins.settings(each, {})["metadata"]["name"] for each in released.settings.values()}
@@ -79,7 +80,8 @@ def test_a_twin_refers_to_nothing_live(api, client, golden):
         mounts = {mount["name"] for container in (*spec["initContainers"], *spec["containers"]) for mount in container.get("volumeMounts", ())}
         assert mounts == {volume["name"] for volume in spec["volumes"]}
         assert json.dumps(each.spec) == before
-    assert any(first["name"] == "slipway-migrate" for each in released.services for first in each.spec["initContainers"])
+    migrating = [first for each in released.services for first in each.spec["initContainers"] if first["name"] == "slipway-migrate"]
+    assert len(migrating) == sum(each["kind"] == "Job" for each in manifests)
 
 
 def test_called_services_start_too_unless_they_are_left_out():
