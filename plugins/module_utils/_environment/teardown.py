@@ -150,11 +150,17 @@ class Teardown:
         snapshot = self.seen.last_snapshot if before else ""
         return [
             *([f"- database snapshot {snapshot}, the last of {self.environment.settings.rds_names[0]}"] if snapshot else []),
+            *self._standby_stays(),
             *self._cluster_stays(),
             *(f"- {text}" for text in self.seen.inside.get("kept") or ()),
             *self._kept(),
             *(f"- {item['kind']} {_called(item)} until {item['ends']}; {_ENDS[item['kind']].format(arn=item['id'])}" for item in self.seen.items("ending")),
         ]
+
+    def _standby_stays(self) -> Iterator[str]:
+        settings = self.environment.settings
+        if settings.postgres_provider == "rds" and (region := (settings.slipway_backups.get("standby") or {}).get("region")):
+            yield f"- in {region}: the replicated database backups, for {settings.postgres_backup_days} days, and the key alias/{settings.rds_names[0]}-database"
 
     def _cluster_stays(self) -> Iterator[str]:
         if not self.takes_cluster:
