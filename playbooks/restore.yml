@@ -33,7 +33,28 @@
       register: __swap
 
     - name: Ask first, and swap
-      ansible.builtin.import_tasks: tasks/swap.yml
+      when: not ansible_check_mode
+      module_defaults:
+        slipway.platform.backup_copy:
+          site: "{{ lookup('slipway.platform.site') }}"
+          name: "{{ __swap.name }}"
+      block:
+        - name: Ask first, and record the change
+          ansible.builtin.import_tasks: tasks/consent.yml
+          vars:
+            __consent_action: "{{ __swap.change }}"
+            __consent_always: true
+
+        - name: Replace the live data, and keep it
+          slipway.platform.backup_copy:
+            step: swap
+          register: __swapped
+
+      always:
+        - name: Remove the copy that was not wanted
+          slipway.platform.backup_copy:
+            step: drop
+          when: __swapped is not defined
 
     - name: Save the secrets and records
       ansible.builtin.import_tasks: tasks/save.yml

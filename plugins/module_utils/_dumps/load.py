@@ -28,14 +28,21 @@ def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs) -> t
     return staged(stream, stage, staging.look(psql, database), psql, programs, stage.swap())
 
 
-def staged(stream: IO[bytes], stage: staging.Staging, found: staging.Found, psql: InPod, programs: Programs, last: str) -> tuple[dict[str, int], list[str]]:
-    """Load a dump into the new database, and then run ``last``, which gives that database another name. Return the same as ``load``."""
+def staged(
+    stream: IO[bytes], stage: staging.Staging, found: staging.Found, psql: InPod, programs: Programs, last: str, mask: str = ""
+) -> tuple[dict[str, int], list[str]]:
+    """Load a dump into the new database, and then run ``last``, which gives that database another name. Return the same as ``load``.
+
+    ``mask``: SQL that follows the dump, with its rights, before the service's role gets any.
+    """
     form, dump = source.recognize(stream)
     adapter, loader = Adapter(found.trusted, found.extensions), Credential(stage.name, secrets.token_hex(24))
     lines = source.lines(form, dump, programs)
     try:
         psql(stage.clear() + stage.create(plan.enable(loader, os.urandom), found))
-        _run(adapter.adapted(Script(lines)), psql.login.of(loader.username, loader.password, stage.name), programs)
+        _run(adapter.adapted(Script(lines)), login := psql.login.of(loader.username, loader.password, stage.name), programs)
+        if mask:
+            _mask(mask, login, programs)
         psql(stage.hand_over())
     except SlipwayError as error:
         hints = _lacking(adapter) if "does not exist" in error.message else []
@@ -74,6 +81,14 @@ def _run(sql: Iterable[bytes], login: Login, programs: Programs) -> None:
         raise CommandFailed(error.message.replace("psql:<stdin>:", "line ") + (_TOO_OLD if "invalid command \\restrict" in error.message else "")) from None
     if key.encode() not in last:
         raise CommandFailed("psql ended before the end of the dump; check the connection to the cluster, and load it again")
+
+
+def _mask(mask: str, login: Login, programs: Programs) -> None:
+    try:
+        # A policy for rows would hide some from the mask. Without row_security, that is an error.
+        _run([f"SET row_security = off; {mask}\n;".encode()], login, programs)
+    except CommandFailed as error:
+        raise CommandFailed(f"its mask did not run to its end: {error.message}") from None
 
 
 def _clear(psql: InPod, stage: staging.Staging) -> list[str]:

@@ -5,7 +5,7 @@ __backup_images:
   - name: backup
     repository: slipway/backup
     suite: trixie # restic knows EKS Pod Identity since 0.17
-    packages: [restic, ca-certificates, dash, coreutils, findutils, python3, mariadb-client]
+    packages: [restic, ca-certificates, dash, coreutils, findutils, busybox, tar, python3, mariadb-client]
     without: [perl, libconfig-inifiles-perl]
     # The jobs need mariadb and mariadb-dump. Each of the others takes 5 MB.
     remove: [usr/bin/mariadb-admin, usr/bin/mariadb-binlog, usr/bin/mariadb-check, usr/bin/mariadb-import, usr/bin/mariadb-show, usr/bin/mariadb-slap]

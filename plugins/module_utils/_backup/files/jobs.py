@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable, Mapping
+import shlex
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
 from datetime import timedelta
 from functools import cached_property
 from pathlib import Path
@@ -18,12 +20,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.files.pod
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Fingerprint, Item, Part, Point, Site
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
+from ansible_collections.slipway.platform.plugins.module_utils._command import afterwards
+from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import Pod
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing
 
 JOB, CRON_JOB = (BUILT_IN["batch", "v1", kind] for kind in ("Job", "CronJob"))
@@ -95,6 +101,18 @@ class Jobs:
     def fingerprint(self, part: Part, source: Source, label: str, namespace: str = "") -> Fingerprint:
         return fingerprint_of(self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "fingerprint"}))["items"])
 
+    @contextmanager
+    def holding(self, part: Part, source: Source, label: str) -> Iterator[Programs]:
+        """Yield the way to run programs in a pod that has the data. The pod ends with the block, also after SIGKILL."""
+        work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold"})
+        kubectl = Kubectl.find(self.site.kubeconfig, part.namespace, self.site.progress)
+        delete = shlex.join(kubectl.argv("delete", "job", work.name, "--ignore-not-found", "--cascade=foreground", "--timeout=60s"))
+        with afterwards(delete, lambda: self.site.progress(f"the Job {work.name} may still exist; delete it with: {delete}")):
+            job = self._start(work)
+            self.until_none(lambda: [] if self.client.find(POD, part.namespace, f"job-name={work.name}") else [job])
+            self.until_ready(pod := self.client.find(POD, part.namespace, f"job-name={work.name}")[0])
+            yield Programs.in_pod(kubectl, Pod(self.site.kubeconfig, part.namespace, pod["metadata"]["name"], CONTAINER))
+
     def stop(self, part: Part, label: str, namespace: str = "") -> None:
         """Delete the Job for a copy, which a killed run may have left."""
         self._remove(namespace or part.namespace, _name(part, label))
@@ -132,11 +150,11 @@ class Jobs:
     def _work(self, name: str, namespace: str, part: Part, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
         results = self.site.results
         if not (image := results.get("backup", {}).get("image")):
-            raise NotFound(f"this environment has no image with restic, which {part.name} needs: set slipway_backups, and run site.yml")
+            raise NotFound(f"{self.site.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run site.yml", early=True)
         file = Path(results.get("registry", {}).get("pull_secret_file") or "")
         return Work(name, namespace, part.name, source, task, image, file.read_bytes() if file.is_file() else b"", granted)
 
-    def _run(self, work: Work, cron_job: Object | None = None) -> Mapping[str, Any]:
+    def _start(self, work: Work, cron_job: Object | None = None) -> Object:
         self._remove(work.namespace, work.name)
         created = self.client.create(JOB, _owned(manifests.job(work), cron_job))
         for each in manifests.needed(work):
@@ -144,8 +162,12 @@ class Jobs:
             assert kind
             self.client.delete(kind, work.namespace, each["metadata"]["name"])  # the cluster would delete that of an earlier Job later
             self.client.create(kind, _owned(each, created))
+        return self.client.merge(JOB, work.namespace, work.name, {"spec": {"suspend": False}})
+
+    def _run(self, work: Work, cron_job: Object | None = None) -> Mapping[str, Any]:
+        job = self._start(work, cron_job)
         try:
-            self.until_ready(self.client.merge(JOB, work.namespace, work.name, {"spec": {"suspend": False}}))
+            self.until_ready(job)
         except NotReady:
             said = self._result(work.namespace, work.name)
             if not said:  # the pod is stuck, and must not start when nobody expects it

@@ -89,7 +89,7 @@ class Volume:
         restored = _restored(self._claim(namespace, exchange.name_of(part, copy.label)))
         if "items" in restored:
             return fingerprint_of(restored["items"])
-        return self.jobs.fingerprint(part, self._on_copy(part, copy.label, namespace, restored.get("identity", {})), copy.label, namespace)
+        return self.jobs.fingerprint(part, self.on_copy(part, copy.label, namespace, restored.get("identity", {})), copy.label, namespace)
 
     def check(self, part: Part, copy: Copy) -> list[str]:
         """The restore has read and compared every byte. A drill, whose copy is in another namespace, also asks whether saving still works."""
@@ -136,14 +136,14 @@ class Volume:
         self.discard(part, Copy(label, elsewhere))
         claim = exchange.copy_claim(part, label, namespace, spec)
         client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {exchange.UNFINISHED: "true"}}})
-        items = self.jobs.fetch(part, self._on_copy(part, label, namespace, saved["identity"]), point, label, namespace)["items"]
+        items = self.jobs.fetch(part, self.on_copy(part, label, namespace, saved["identity"]), point, label, namespace)["items"]
         if record["moving"]:
             self.site.progress(f"{part.name}: {record['moving']} files changed while they were saved; they are restored, but not compared")
         restored = {"at": point.at.isoformat(), **saved, **({"items": items} if len(json.dumps(items)) < _ANNOTATION else {})}
         notes = {exchange.UNFINISHED: None, _RESTORED: json.dumps(restored)}
         return _copy(client.merge(CLAIM, namespace, claim["metadata"]["name"], {"metadata": {"annotations": notes}}), elsewhere)
 
-    def _on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
+    def on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
         identity = self._identity(part, namespace, self._users(part), saved)
         if identity.get("runAsUser"):  # a new volume belongs to root
             identity = {"fsGroup": identity.get("runAsGroup", identity["runAsUser"]), "fsGroupChangePolicy": "OnRootMismatch"} | identity
@@ -207,8 +207,8 @@ class Mysql(Bucket):
             server=(server.labels, int(part.declared["port"])),
         )
 
-    def _on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
-        plain, server = super()._on_copy(part, label, namespace, saved), self._server(part)
+    def on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
+        plain, server = super().on_copy(part, label, namespace, saved), self._server(part)
         others = [each for each in server.pod["volumes"] if each["name"] != server.volume]
         if namespace != part.namespace:
             others = [self._lend(each, part, label, namespace) for each in others]

@@ -52,8 +52,8 @@ class Databases:
         return [Copy(label, where=f"the database {name}") for name, label in labels.items() if LABEL.fullmatch(label) and name == name_of(database, label)]
 
     def discard(self, database: str, label: str) -> None:
-        drop = f"DROP DATABASE IF EXISTS {identifier(name_of(database, label))} WITH (FORCE);\n"
-        self.psql(staging.Staging(database).clear() if label in _OF_A_LOAD else drop)
+        """A copy that was not finished still has the name of a load."""
+        self.psql(f"DROP DATABASE IF EXISTS {identifier(name_of(database, label))} WITH (FORCE);\n{staging.Staging(database).clear()}")
 
     def fingerprint(self, name: str) -> Fingerprint:
         if name not in self.names():
@@ -65,15 +65,14 @@ class Databases:
         """Return what ALTER DATABASE has set, which is in no dump of a single database."""
         return dict(read_json(self.psql(_SETTINGS.format(name=literal(name))), "the output of psql"))
 
-    def receive(self, database: str, label: str, stream: IO[bytes], origin: Databases | None = None) -> list[str]:
+    def receive(self, database: str, label: str, stream: IO[bytes], origin: Databases | None = None, mask: str = "") -> list[str]:
         """Make a copy from a dump, in place of one with this label, and return warnings.
 
-        Extensions and settings are those of the database on ``origin``, which wrote the dump, or else of the live one.
+        Extensions and settings are those of the database on ``origin``, which wrote the dump, or else of the live one. ``mask``: see ``load.staged``.
         """
         stage, name, origin = staging.Staging(database), identifier(name_of(database, _checked(label))), origin or self
         found, settings = staging.look(origin.psql, database), origin.settings(database)
         self._need_owner(database)
-        self.discard(database, label)
         new = identifier(stage.name)
         # FROM CURRENT takes a list, such as a search path, as it is stored.
         last = "".join(
@@ -81,9 +80,9 @@ class Databases:
             f"ALTER DATABASE {new} SET {identifier(key)} FROM CURRENT;\nCOMMIT;\n"
             for key, value in settings.items()
         )
-        last += f"BEGIN;\nALTER DATABASE {new} RENAME TO {name};\n{_closed(name, database)}COMMIT;\n"
+        last += f"DROP DATABASE IF EXISTS {name} WITH (FORCE);\nBEGIN;\nALTER DATABASE {new} RENAME TO {name};\n{_closed(name, database)}COMMIT;\n"
         lacking = [each for each in found.own if each not in {f"the setting {key}" for key in settings}]
-        left_out, warnings = load.staged(stream, stage, staging.Found(found.trusted, found.extensions, lacking), self.psql, self.programs, last)
+        left_out, warnings = load.staged(stream, stage, staging.Found(found.trusted, found.extensions, lacking), self.psql, self.programs, last, mask)
         return warnings + ([f"The copy of {database} lacks its {', '.join(left_out)}; set them again after the swap."] if left_out else [])
 
     def take(self, database: str, label: str, origin: Databases) -> list[str]:

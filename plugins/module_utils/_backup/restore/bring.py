@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, replace
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Kept, Kind, Part, Point, Target, declared, differences
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Kept, Kind, Part, Point, Target, by_kind, declared, differences
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import journal, tell
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import DONE, Swap
@@ -56,7 +56,7 @@ def plan(swaps: Swaps, request: Request, wanted: moments.Wanted) -> Plan:
         if not parts:
             raise InvalidInput(f"{request.to} keeps no old data of {', '.join(part.name for part in saved)}, or its run has not ended; see status.yml")
         return Plan(parts, _action(request, parts, f"the kept copy {request.to}"), {}, [])
-    kept = {part.name: each for kind, same in swaps.kinds(saved, swaps.site) for part, each in zip(same, kind.kept(same), strict=True)}
+    kept = {part.name: each for kind, same in by_kind(saved, swaps.site) for part, each in zip(same, kind.kept(same), strict=True)}
     # The point before a migration leaves out the volumes, which no migration can reach.
     parts = [part for part in saved if any(point.name == wanted for point in kept[part.name].points)] or saved
     targets = {part.name: _target(wanted, kept[part.name], part, len(parts) > 1) for part in parts}
@@ -89,7 +89,7 @@ def prepare(swaps: Swaps, request: Request, planned: Plan, damaged: bool) -> Swa
     """Make the copies, and check them. ``damaged``: accept a copy with damage, which may be the best that is left."""
     site = swaps.site
     with swaps.preparing(planned.parts, planned.action, PLAYBOOK, asdict(request), request.to if request.returns else "") as swap:
-        for kind, same in () if request.returns else swaps.kinds(planned.parts, site):
+        for kind, same in () if request.returns else by_kind(planned.parts, site):
             for parts, target in _together(same, planned.targets):
                 with Ticker(site.progress).during(f"Restoring {', '.join(part.name for part in parts)} beside the live data"):
                     copies = kind.restore(parts, target, swap.label)

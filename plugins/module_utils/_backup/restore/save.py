@@ -39,7 +39,10 @@ def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False) -> l
         except LeaseLost:
             raise
         except SlipwayError as error:
-            failures.append((names, error))
+            if quick and error.facts.get("early"):  # the run that turns backups on sets them up after its release
+                site.progress(f"{names}: no point, because backups begin after this release")
+            else:
+                failures.append((names, error))
     if failures:
         saved = [f"{', '.join(point.part for point in points)}: saved as {name}"] if points else []
         raise type(failures[0][1])("\n".join([*(f"{names}: not saved: {error.message}" for names, error in failures), *saved]))

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 
@@ -13,7 +13,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.restore i
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import DONE, PREPARING, READY, SWAPPING, Journal, Swap
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, LeaseLost, NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 
 
 @dataclass(frozen=True)
@@ -21,10 +22,16 @@ class Swaps:
     site: Site
     journal: Journal
     services: Services
-    kinds: Callable[[Sequence[Part], Site], list[tuple[Kind, list[Part]]]] = by_kind
+
+    @classmethod
+    def of(cls, site: Site) -> Swaps:
+        store = Store.of(site.params["state"])
+        if store is None:
+            raise NotFound(f"{site.environment} has no cluster; to rebuild the whole environment, run restore.yml without a service")
+        return cls(site, Journal(store), Services(store.client, site.params["services_namespace"], site.progress))
 
     def each(self, parts: Sequence[Part]) -> list[tuple[Kind, Part]]:
-        return [(kind, part) for kind, same in self.kinds(parts, self.site) for part in same]
+        return [(kind, part) for kind, same in by_kind(parts, self.site) for part in same]
 
     def named(self, name: str) -> Swap:
         swaps = {swap.name: swap for swap in self.journal.read()}

@@ -12,11 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup import mo
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Part, Point, Site, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import bring, save, tell
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.choose import chosen
-from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import Journal, Swap
-from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.services import Services
+from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import Swap
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound, NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
@@ -85,20 +84,21 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
     except SlipwayError as error:
         step = "Mend that, or release without a point: add -e unsaved=true"
         raise type(error)(f"nothing was released, because the data can't be saved before its migration: {error.message}\n{step}") from None
-    progress(f"Set the point {points[0].name} before the migration of {', '.join(wanted)}")
     lines = []
     for service, same in wanted.items():
-        earlier = [point.name for point in tried.get(same[0].name, Kept()).points if point.name.startswith(prefix) and point.name != points[0].name]
-        for name, before in [(points[0].name, "this migration"), *((name, "the first attempt") for name in earlier[:1])]:
-            lines.append(f"To return the data of {service} to before {before}: {tell.command(_commands(site), 'restore', service=service, to=name)}")
-    return Saved(list(map(_plain, points)), True, "\n  ".join(lines))
+        if own := [point for point in points if any(point.part == part.name for part in same)]:
+            progress(f"Set the point {own[0].name} before the migration of {service}")
+            earlier = [point.name for point in tried.get(own[0].part, Kept()).points if point.name.startswith(prefix) and point.name != own[0].name]
+            for name, before in [(own[0].name, "this migration"), *((name, "the first attempt") for name in earlier[:1])]:
+                lines.append(f"To return the data of {service} to before {before}: {tell.command(_commands(site), 'restore', service=service, to=name)}")
+    return Saved(list(map(_plain, points)), bool(points), "\n  ".join(lines))
 
 
 def backup_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Listed:
     site = site_of(params["site"], progress)
     parts = chosen(declared(site.results), params["service"], params["resource"])
     kept = _kept(site, parts)
-    swaps = [swap for swap in _swaps(site).journal.read() if not params["service"] or swap.touches(parts)]
+    swaps = [swap for swap in Swaps.of(site).journal.read() if not params["service"] or swap.touches(parts)]
     lines = _shown([*tell.points(parts, kept, whole=bool(params["service"])), *tell.kept_copies(swaps, _commands(site))], progress)
     listed = [{"name": name, "span": [*map(moments.written, each.span or ())], "points": [*map(_plain, each.points)]} for name, each in kept.items()]
     return Listed(listed, lines)
@@ -110,11 +110,11 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
         raise InvalidInput("service is empty: name the service whose data is to return. Leave the variable out only to rebuild the whole environment")
     if not request.to:
         raise InvalidInput(f"to is missing: add -e to=..., and {moments.FORMS}. To see the points, run backup.yml -e list=true")
-    swaps = _swaps(site_of(params["site"], progress, with_store=False))
+    swaps = Swaps.of(site_of(params["site"], progress, with_store=False))
     if begun := swaps.interrupted(bring.PLAYBOOK, asdict(request)):
         return _resumed(swaps, begun, check_mode)
     wanted = moments.read(request.to, swaps.site.clock.now())
-    swaps = swaps if request.returns else _swaps(site_of(params["site"], progress))
+    swaps = swaps if request.returns else Swaps.of(site_of(params["site"], progress))
     planned = bring.plan(swaps, request, wanted)
     _shown(planned.lines, progress)
     if planned.moment and save.outran(_revisions(swaps.site), request.service, planned.moment):
@@ -133,7 +133,7 @@ def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
 def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) -> Handled:
     if params["step"] == "list" and not Store.of(params["site"]["state"]):
         return Handled(False)
-    swaps = _swaps(site_of(params["site"], progress, with_store=False))
+    swaps = Swaps.of(site_of(params["site"], progress, with_store=False))
     if params["step"] == "list":
         return Handled(False, _shown(tell.kept_copies(swaps.journal.read(), _commands(swaps.site)), progress))
     swap = swaps.named(params["name"])
@@ -159,16 +159,9 @@ def _swapped(swaps: Swaps, swap: Swap) -> list[str]:
     return lines
 
 
-def _swaps(site: Site) -> Swaps:
-    store = Store.of(site.params["state"])
-    if store is None:
-        raise NotFound(f"{site.environment} has no cluster; to rebuild the whole environment, run restore.yml without a service")
-    return Swaps(site, Journal(store), Services(store.client, site.params["services_namespace"], site.progress))
-
-
 def _revisions(site: Site) -> list[history.Revision]:
     namespace = site.params["services_namespace"]
-    return list(history.read(_swaps(site).services.client, namespace, namespace))
+    return list(history.read(Swaps.of(site).services.client, namespace, namespace))
 
 
 def _kept(site: Site, parts: Sequence[Part]) -> dict[str, Kept]:

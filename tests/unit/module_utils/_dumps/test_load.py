@@ -15,6 +15,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._backup.clone.databases import copy
+from ansible_collections.slipway.platform.plugins.module_utils._backup.clone.plan import Step
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.dump import dump
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.load import load
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
@@ -173,3 +177,27 @@ def test_a_dump_that_breaks_off_keeps_the_older_file(tmp_path: Path, pod: str) -
     with pytest.raises(CommandFailed):
         dump(tmp_path / "a.dump", "custom", Login(), Programs(["sh", "-c", pod]))
     assert [file.read_text() for file in tmp_path.iterdir()] == ["older"]
+
+
+def test_a_clone_is_closed_until_its_swap_and_keeps_no_trace_of_masked_values(shop: Shop) -> None:
+    machine, database = shop.machine, shop.service.login.database
+    ours, source = Databases(shop.admin, machine.programs), f"{database}_prod"
+    people = "CREATE TABLE people AS SELECT 'ada@real' AS mail FROM generate_series(1, 9); CREATE TABLE tokens AS TABLE people;\n"
+    guarded = "CREATE MATERIALIZED VIEW mails AS TABLE people; ALTER TABLE tokens ENABLE ROW LEVEL SECURITY;\n"
+    machine.psql(machine.superuser)(f"CREATE DATABASE {source};\nALTER DATABASE {source} SET app.key = 'real';\n\\connect {source}\n{people}{guarded}")
+
+    def clone(mask: str) -> None:
+        step = Step(Part("db", "postgres", database=source), Part("db", "rds", database=database), mask)
+        copy(Databases(machine.psql(machine.superuser), machine.programs), ours, step, "new")
+
+    for mask in ("UPDATE people SET male = ''", "UPDATE people SET mail = 'x", "\\q", "ALTER TABLE tokens FORCE ROW LEVEL SECURITY; DELETE FROM tokens"):
+        with pytest.raises(CommandFailed, match="its mask did not run"):
+            clone(mask)
+        assert ours.copies(database) == []
+    clone("UPDATE people SET mail = 'masked'; TRUNCATE tokens -- without a semicolon")
+    with pytest.raises(CommandFailed, match="permission denied"):
+        machine.psql(replace(shop.service.login, database=f"{database}.new"))("SELECT 1;\n")
+    ours.swap(database, "new", "kept")
+    seen = "SELECT mail FROM people UNION TABLE mails UNION TABLE tokens UNION SELECT current_setting('app.key', true) UNION "
+    assert shop.service(f"{seen}SELECT most_common_vals::text FROM pg_stats WHERE attname = 'mail' ORDER BY 1;\n").split() == ["masked", "{masked}"]
+    ours.discard(database, "kept")

@@ -46,6 +46,13 @@ def load(server: Mapping[str, str], file: Path) -> None:
         raise CommandFailed(f"MariaDB did not load the dump: {said[0].decode() if said else f'exit status {done.returncode}'}")
 
 
+def run_script(server: Mapping[str, str]) -> None:
+    """Run the SQL on standard input. It is a person's own, so its errors are shown."""
+    options, env = _login(server)
+    if subprocess.run(["mariadb", *options, "--binary-mode", "--skip-reconnect", f"--database={server['database']}"], env=env, check=False).returncode:
+        raise CommandFailed("MariaDB did not run the whole script")
+
+
 def summary(lines: Iterable[bytes]) -> listing.Summary:
     """Count and hash the rows of each table. Refuse a dump without its last line: MariaDB would load it without an error."""
     tables: dict[bytes, tuple[int, int]] = {}

@@ -147,6 +147,8 @@ def fingerprint(task: Task) -> dict[str, Any]:
 
 
 def run(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
+    while task.step == "hold":  # the controller runs carry.py in this pod
+        clock.sleep(60)
     if task.step == "save":
         return save(task, clock, progress)
     return restore(task, progress) if task.step == "restore" else fingerprint(task)

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._backup import parts
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Item, Kept, Point
-from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import options, save, task
+from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import options, save, services, task
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
@@ -105,7 +105,7 @@ def world(tmp_path, monkeypatch):
         made = World(api, tmp_path)
         monkeypatch.setattr(parts, "kind_of", lambda name, site: made)
         monkeypatch.setattr(task, "site_of", lambda option, progress, with_store=True: site_of(option, progress, False))
-        monkeypatch.setattr(task.Services, "wait", lambda self, workloads: None)
+        monkeypatch.setattr(services.Services, "wait", lambda self, workloads: None)
         yield made
 
 
@@ -145,7 +145,7 @@ def test_after_a_kill_at_any_step_the_same_or_another_command_succeeds(world, mo
         world.bring(again)
         assert (world.rows["shop-db", ""], world.rows["files", ""], world.pods()) == (rows, rows, PODS)
         assert {7, 8, 9} <= set(world.rows.values())
-        for swap in task.Journal(task.Store.of(world.site["state"])).read():
+        for swap in task.Swaps.of(site_of(world.site, print, False)).journal.read():
             world.call("backup_copy", name=swap.name, step="delete")
         assert world.rows.keys() == LIVE.keys()
     assert steps > 10
