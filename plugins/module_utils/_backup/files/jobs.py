@@ -94,7 +94,7 @@ class Jobs:
         return str(said or f"kubectl describe job --namespace={part.namespace} {job['name']} tells why")
 
     def fetch(self, part: Part, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
-        """Restore a point, compare it with the hashes from its source, and run ``source.after``. Return ``items``, the fingerprint."""
+        """Restore a point, compare it with the hashes from its source, and run ``source.after``. Return ``items``, the fingerprint, and ``damage``."""
         granted = access.grant(self.site.store, namespace or part.namespace, repository(part), read_only=True)
         return self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "restore", "point": point.id}, granted))
 

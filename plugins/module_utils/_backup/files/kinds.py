@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 
 _RESTORED = "slipway.platform/restored"
-"""Annotation of a restored copy: its moment, the claim that it came from, and the fingerprint that the Job took."""
+"""Annotation of a restored copy: its moment, the claim that it came from, and the fingerprint and the damage that the Job found."""
 _ANNOTATION = 200_000  # characters
 _NOBODY = 65532
 _NAMESPACE, _CLASS = BUILT_IN["", "v1", "Namespace"], BUILT_IN["storage.k8s.io", "v1", "StorageClass"]
@@ -92,9 +92,10 @@ class Volume:
         return self.jobs.fingerprint(part, self.on_copy(part, copy.label, namespace, restored.get("identity", {})), copy.label, namespace)
 
     def check(self, part: Part, copy: Copy) -> list[str]:
-        """The restore has read and compared every byte. A drill, whose copy is in another namespace, also asks whether saving still works."""
+        """Return the differences from the source that the restore found. A drill, whose copy is in another namespace, also asks whether saving works."""
+        damage = _restored(self._claim(copy.namespace or part.namespace, exchange.name_of(part, copy.label))).get("damage", [])
         failure = self.jobs.last_failure(part) if copy.namespace else ""
-        return [f"its last backup failed: {failure}"] if failure else []
+        return [*damage, *([f"its last backup failed: {failure}"] if failure else [])]
 
     def swap(self, part: Part, label: str, keep_as: str) -> None:
         copy = self.jobs.client.get(CLAIM, part.namespace, exchange.name_of(part, label))
@@ -136,10 +137,10 @@ class Volume:
         self.discard(part, Copy(label, elsewhere))
         claim = exchange.copy_claim(part, label, namespace, spec)
         client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {exchange.UNFINISHED: "true"}}})
-        items = self.jobs.fetch(part, self.on_copy(part, label, namespace, saved["identity"]), point, label, namespace)["items"]
+        found = self.jobs.fetch(part, self.on_copy(part, label, namespace, saved["identity"]), point, label, namespace)
         if record["moving"]:
             self.site.progress(f"{part.name}: {record['moving']} files changed while they were saved; they are restored, but not compared")
-        restored = {"at": point.at.isoformat(), **saved, **({"items": items} if len(json.dumps(items)) < _ANNOTATION else {})}
+        restored = {"at": point.at.isoformat(), **saved, **(found if len(json.dumps(found)) < _ANNOTATION else {"damage": found["damage"]})}
         notes = {exchange.UNFINISHED: None, _RESTORED: json.dumps(restored)}
         return _copy(client.merge(CLAIM, namespace, claim["metadata"]["name"], {"metadata": {"annotations": notes}}), elsewhere)
 

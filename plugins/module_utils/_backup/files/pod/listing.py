@@ -46,7 +46,7 @@ def walk(root: Path) -> Iterator[Entry]:
             waiting.pop()
         elif (found := _stat(root / path)) and not stat.S_ISSOCK(found.st_mode) and path != LOST:
             folder, size = stat.S_ISDIR(found.st_mode), found.st_size if stat.S_ISREG(found.st_mode) else 0
-            yield Entry(path, folder, size, f"{found.st_ino} {found.st_mtime_ns} {found.st_ctime_ns}")
+            yield Entry(path, folder, size, _state(found))
             if folder:
                 waiting.append(iter(_names(root, path)))
 
@@ -66,6 +66,11 @@ def settled(root: Path, before: Iterable[Entry], since_ns: int) -> Iterator[Entr
         if then:
             same = now and now[:4] == then[:4] and (int(now.state.split()[-1]) < since_ns or _hash(root / now.path) == then.hash)
             yield then if same else then._replace(hash=MOVING)
+
+
+def changed_unseen(root: Path, known: Iterable[Entry]) -> bool:
+    """Tell whether a file has changed without a trace in its state. restic would take its content from the previous snapshot."""
+    return any(each.hash == MOVING and not each.folder and (found := _stat(root / each.path)) and _state(found) == each.state for each in known)
 
 
 def comparable(recorded: Iterable[Entry], restored: Iterable[Entry]) -> Iterator[Entry]:
@@ -136,6 +141,10 @@ def _stat(path: Path) -> os.stat_result | None:
     except OSError as error:
         _unless_gone(error)
         return None
+
+
+def _state(found: os.stat_result) -> str:
+    return f"{found.st_ino} {found.st_mtime_ns} {found.st_ctime_ns}"
 
 
 def _hash(path: Path) -> str:

@@ -64,15 +64,16 @@ def due(points: Sequence[Saved], now: datetime) -> int:
 def kept(points: Sequence[Saved], keep: timedelta) -> list[Saved]:
     """Return the points that stay. Ages count from the point before the newest, so that neither a long outage nor a wrong clock expires all at once.
 
-    Within ``keep`` stay: all of two days, the last of each day, those with a name, and the last before the data shrank by half. Whatever their age:
+    Within ``keep`` stay: all of two days, the last of each day, those with a name, and the two between which the data shrank by half. Whatever their age:
     the last three, the last with content, and the one that shows the start of ``keep``.
     """
     if len(points) <= LAST:
         return list(points)
     now = points[-2].at
     stay = {*points[-LAST:], *[point for point in points if point.entries][-1:], *[point for point in points if now - point.at >= keep][-1:]}
+    shrinking = {each for point, later in pairwise(points) if later.size * 2 < point.size for each in (point, later)}
     for point, later in pairwise(points):
-        notable = point.name or point.at.date() != later.at.date() or later.size * 2 < point.size
+        notable = point.name or point.at.date() != later.at.date() or point in shrinking
         if now - point.at < (keep if notable else min(keep, ALL_FOR)):
             stay.add(point)
     return [point for point in points if point in stay]

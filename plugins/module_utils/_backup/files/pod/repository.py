@@ -18,8 +18,12 @@ _AT_ONCE = 500  # snapshots in a command line
 _INCOMPLETE = 3
 
 
-def snapshots() -> list[points.Snapshot]:
-    found: list[points.Snapshot] = read_json(_restic("snapshots", "--no-lock", "--json").stdout, "restic's list of snapshots")
+def snapshots(complete: bool = False) -> list[points.Snapshot]:
+    """restic leaves out a snapshot that it can't load, and succeeds. With ``complete``, that is an error."""
+    done = _restic("snapshots", "--no-lock", "--json", f"--host={points.HOST}")
+    if complete and done.stderr.strip():
+        raise CommandFailed(f"restic could not list all snapshots, so nothing expires: {done.stderr}")
+    found: list[points.Snapshot] = read_json(done.stdout, "restic's list of snapshots")
     return found
 
 

@@ -22,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 FILES, SUMMARY = "files.jsonl", "summary.json"
 """In a record: the listing of the source; its fingerprint, and the shape of its claim."""
 _PASSES = 3
+_TOLD = 20
 _MAPPED = timedelta(minutes=5)
 """The kernel notes a write to a mapped file only when the page is clean again, which takes about 30 seconds."""
 
@@ -65,7 +66,7 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
     if fault:
         raise CommandFailed(f"the repository is damaged, and the new point may be so too; nothing expires. restic check: {fault}")
     if due:
-        repository.forget(points.expired(repository.snapshots(), timedelta(seconds=task.keep_seconds)))
+        repository.forget(points.expired(repository.snapshots(complete=True), timedelta(seconds=task.keep_seconds)))
     return {"point": point.record, "bytes": point.size, "previous_bytes": earlier[-1].size if earlier else point.size}
 
 
@@ -79,6 +80,8 @@ def _save_data(task: Task, last: Saved | None, clock: Clock, progress: Progress)
     data, since = last.data if last and known else "", int((at - _MAPPED).timestamp() * 1e9)
     # A pass in which nothing changed shows one moment. A further pass reads only what changed, so it is short and more likely to be undisturbed.
     for _ in range(_PASSES):
+        if known and listing.changed_unseen(source, listing.read(known)):
+            known, data = None, ""
         listing.write(before, listing.hashed(source, listing.read(known) if known else ()))
         entries = sum(not entry.folder for entry in listing.read(before)) if used else 0
         if not entries and last and last.entries and not task.may_be_empty:
@@ -113,7 +116,7 @@ def _empty(since: datetime) -> Conflict:
 
 
 def restore(task: Task, progress: Progress) -> dict[str, Any]:
-    """Restore a point into an empty folder, and compare it with its record. Return the fingerprint of the restored data."""
+    """Restore a point into an empty folder, and compare it with its record. Return the fingerprint of the restored data, and its ``damage``."""
     point = next((each for each in points.among(repository.snapshots()) if each.record == task.point), None)
     if not point:
         raise NotFound(f"the store no longer has the point {task.point[:8]}: choose another one")
@@ -122,20 +125,20 @@ def restore(task: Task, progress: Progress) -> dict[str, Any]:
     repository.restore(point.data, DATA, target)
     progress("comparing the files with the hashes from their source")
     items = listing.summary(listing.comparable(listing.read(record / FILES), listing.hashed(target)))
-    _compare(items, listing.summary(listing.read(record / FILES)), "files")
+    damage = _differences(items, listing.summary(listing.read(record / FILES)), "files")
+    if damage and task.method in ("dump", "mysql"):  # a dump that is cut off may load without an error
+        raise Conflict(f"{damage[0]}; choose another point")
     if task.method == "mysql":
         progress("loading the dump")
         mysql.load(task.server, target / mysql.FILE)
         items = mysql.dump(task.server, target / mysql.FILE)
-        _compare(items, {name: tuple(item) for name, item in read_json_file(record / SUMMARY, KEPT)["items"].items()}, "rows")
-    return {"items": items}
+        damage = _differences(items, {name: tuple(item) for name, item in read_json_file(record / SUMMARY, KEPT)["items"].items()}, "rows")
+    return {"items": items, "damage": damage}
 
 
-def _compare(restored: listing.Summary, recorded: Mapping[str, Any], unit: str) -> None:
-    if names := sorted(name for name in {*restored, *recorded} if restored.get(name) != recorded.get(name)):
-        here, there = (side.get(names[0], (0,))[0] for side in (restored, recorded))
-        more = f"; {len(names) - 1} more differ" if names[1:] else ""
-        raise Conflict(f"the restored data differs from its source: {names[0]!r} has {here} {unit} of {there}, with another hash{more}; choose another point")
+def _differences(restored: listing.Summary, recorded: Mapping[str, Any], unit: str) -> list[str]:
+    counts = {name: [side.get(name, (0,))[0] for side in (restored, recorded)] for name in {*restored, *recorded} if restored.get(name) != recorded.get(name)}
+    return [f"{name!r} differs from its source: it has {here} {unit} of {there}, and another hash" for name, (here, there) in sorted(counts.items())[:_TOLD]]
 
 
 def fingerprint(task: Task) -> dict[str, Any]:
