@@ -2,6 +2,8 @@
 # Ways in which backups have failed: in our trials of the programs, and for others (`seen`). Each names its defence, and the tests that cause it.
 # A test is `file::function`; `files` has the path of each file. tests/unit/module_utils/_backup/drill/test_situations.py checks the list.
 files:
+  restic: tests/unit/module_utils/_backup/files/test_files_traps.py
+  volumes: tests/backups/test_volumes.py
   drill: tests/backups/test_drill.py
   alerts: tests/unit/module_utils/_observability/test_firing.py
   gate: tests/unit/module_utils/_promotion/test_drills.py
@@ -67,13 +69,34 @@ situations:
 
   # --- files and dumps
   - what: A pack is damaged, and `restic check` misses it
-    defence: The drill reads and compares every file
-    tests: ["drill::test_damaged_files_fail"]
+    defence: The drill reads and compares every file; each day, a job reads a seventh of the repository
+    tests: ["drill::test_damaged_files_fail", "restic::test_damage_that_only_reading_finds_fails_each_job_and_expires_nothing"]
+
+  - what: A backup succeeds, but its volume is empty, or lacks files
+    seen: ["velero#7189", "velero#6832"]
+    defence: The job refuses a source that has become empty; each restore is compared with the hashes from the source
+    tests: ["restic::test_an_empty_folder_fails_and_expires_nothing", "restic::test_a_snapshot_that_lacks_a_file_is_damage"]
+
+  - what: A dump fails or loses its end, and counts as a success
+    seen: ["k8up#910", "k8up#1109", "DBackup#154"]
+    defence: The job checks the status and the last line, and expires nothing; a restore compares the rows
+    tests: ["restic::test_a_failed_or_cut_dump_is_no_point"]
+
+  - what: Nothing expires, because each pod has another host name
+    defence: All snapshots have one host
+    tests: ["restic::test_old_points_expire_although_each_pod_has_another_name"]
+
+  - what: The lock of a killed job stops retention for weeks
+    seen: ["jabali-panel#1466"]
+    defence: The next job removes it
+    tests: ["restic::test_the_lock_of_a_killed_job_stops_nothing"]
 
   - what: A volume that no pod mounts is skipped
     seen: ["velero#8483"]
-    defence: The drill counts all claims
-    tests: ["drill::test_a_claim_that_nobody_declares_fails_although_no_pod_mounts_it"]
+    defence: The job mounts the claim itself; the drill counts all claims
+    tests:
+      - volumes::test_a_volume_is_saved_beside_its_pod_and_without_it
+      - drill::test_a_claim_that_nobody_declares_fails_although_no_pod_mounts_it
 
   # --- keys, places and time
   - what: The repository's password is wrong when it is needed
