@@ -208,6 +208,7 @@ suites:
 
   # --- roles, with their deep checks
   amqp: {scenario: amqp, roles: [amqp], packages: [_servers], cost: 180}
+  backup: {scenario: backup, roles: [backup], cost: 80}
   charts: {scenario: charts, roles: [charts], packages: [_charts], cost: 80}
   eks: {scenario: eks, roles: [eks], packages: [_aws, _login], paths: [simulator], cost: 80}
   image: {scenario: image, roles: [image], packages: [_go, _image, _oci, _sign], cost: 180}

@@ -12,6 +12,6 @@
     # The idle servers take processor time while the later roles run, so they come late.
     - name: Run the role with the inputs of its scenario
       ansible.builtin.include_tasks: ../shared/role.yml
-      loop: [registry, kind, image, eks, secrets, charts, ingress, release, redis, s3, postgres, mysql, observability, amqp]
+      loop: [registry, kind, image, eks, secrets, charts, ingress, release, redis, s3, postgres, mysql, observability, amqp, backup]
       loop_control:
         loop_var: molecule_role

@@ -14,6 +14,12 @@
         chdir: "{{ slipway_project_dir }}"
       changed_when: true
 
+    - name: Remove the backups, which teardown keeps
+      ansible.builtin.file:
+        path: "{{ slipway_project_dir }}/.slipway-backups/{{ item }}"
+        state: absent
+      loop: [molecule, molecule.key]
+
 - name: Check that nothing is left
   hosts: localhost
   gather_facts: false

@@ -39,5 +39,8 @@
 - name: Verify the role observability
   ansible.builtin.import_playbook: ../observability/verify.yml
 
+- name: Verify the role backup
+  ansible.builtin.import_playbook: ../backup/verify.yml
+
 - name: Verify the role eks
   ansible.builtin.import_playbook: ../eks/verify.yml

@@ -19,6 +19,10 @@
     rehearsal_world_ports: {proxy: 5103}
   when: molecule_role == 'kind' and not ansible_check_mode # in check mode, it already runs
 
+- name: Ensure the backup store, as provision.yml does
+  ansible.builtin.include_tasks: ../../playbooks/tasks/backup_store.yml
+  when: molecule_role == 'backup'
+
 - name: Run the role
   ansible.builtin.include_role:
     name: "slipway.platform.{{ molecule_role | regex_replace('_aws$', '') }}"

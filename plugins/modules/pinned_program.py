@@ -29,7 +29,7 @@ options:
     description: Name of the program.
     type: str
     required: true
-    choices: [helm, traefik]
+    choices: [age, helm, restic, traefik]
 """
 
 EXAMPLES = r"""

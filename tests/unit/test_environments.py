@@ -149,6 +149,7 @@ def test_one_variable_gives_each_a_cluster_of_its_own() -> None:
 def test_an_environment_with_a_cluster_of_its_own_has_the_roles_own_names(name: str) -> None:
     names = {**Environment(name).of("slipway.namespaces")}
     assert names == {
+        "backup": variable("backup", "backup_namespace"),
         "charts": variable("charts", "charts_namespace"),
         "observability": variable("observability", "observability_namespace"),
         "ingress": variable("ingress", "ingress_namespace"),

@@ -15,7 +15,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._servers.types im
 _REPOSITORIES = (
     "slipway/acme-responder",
     "slipway/alertmanager",
-    "slipway/backup",
     "slipway/base-python",
     "slipway/base-python-build",
     "slipway/gateway",
@@ -27,7 +26,8 @@ _REPOSITORIES = (
     "slipway/postgres-exporter",
     "slipway/probes",
 )
-OWN_REPOSITORIES = tuple(sorted([*_REPOSITORIES, *(f"slipway/{container}" for containers in SERVERS.values() for container in containers)]))
+_OF_BACKUPS = "slipway/backup"
+OWN_REPOSITORIES = tuple(sorted([*_REPOSITORIES, _OF_BACKUPS, *(f"slipway/{container}" for containers in SERVERS.values() for container in containers)]))
 """Images of the roles, in addition to those of the services."""
 
 _NAMESPACES = {
@@ -212,7 +212,7 @@ class Environment:
     def repositories(self) -> list[str]:
         """The repositories of all images of the environment."""
         servers = {f"slipway/{container}" for kind in self.servers for container in SERVERS[kind]}
-        return [*self._service_repositories, *sorted({*_REPOSITORIES, *servers})]
+        return [*self._service_repositories, *sorted({*_REPOSITORIES, *servers, *([_OF_BACKUPS] if self.settings.slipway_backups else [])})]
 
     @property
     def possible_repositories(self) -> list[str]:
@@ -241,7 +241,8 @@ class Environment:
         if settings.cluster_provider != "eks":
             return {}
         tags = {"slipway:environment": settings.cluster_environment, "slipway:cluster": settings.eks_name, **settings.aws_tags}
-        own = [settings.slipway_namespace, *self.namespaces.values()] if settings.shares_cluster else []
+        used = [name for part, name in self.namespaces.items() if part != "backup" or settings.slipway_backups]
+        own = [settings.slipway_namespace, *used] if settings.shares_cluster else []
         return {"name": settings.eks_name, "namespaces": own, "tags": tags}
 
     @property

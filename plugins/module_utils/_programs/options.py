@@ -6,4 +6,4 @@ from __future__ import annotations
 
 from typing import Any
 
-OPTIONS: dict[str, Any] = {"name": {"type": "str", "required": True, "choices": ["helm", "traefik"]}}
+OPTIONS: dict[str, Any] = {"name": {"type": "str", "required": True, "choices": ["age", "helm", "restic", "traefik"]}}

@@ -46,6 +46,14 @@ OF_OPTIONS_THAT_NO_ROLE_SETS = {
 }
 # Calls of amazon.aws's modules, which the core runs.
 OF_AMAZON_AWS = {"rds:CreateDBSnapshot", "rds:DeleteDBSnapshot", "rds:RestoreDBInstanceFromDBSnapshot"}
+# Calls of s3_bucket, of restic, and of the backup store's own client.
+_OF_BACKUPS = """
+    AbortMultipartUpload CreateBucket DeleteObject GetAccelerateConfiguration GetBucketAcl GetBucketLocation GetBucketLogging GetBucketObjectLockConfiguration
+    GetBucketOwnershipControls GetBucketPolicy GetBucketPublicAccessBlock GetBucketRequestPayment GetBucketTagging GetBucketVersioning
+    GetEncryptionConfiguration GetInventoryConfiguration GetLifecycleConfiguration GetObject ListBucket PutBucketObjectLockConfiguration PutBucketPolicy
+    PutBucketPublicAccessBlock PutBucketTagging PutBucketVersioning PutLifecycleConfiguration PutObject
+"""
+OF_AMAZON_AWS |= {f"s3:{name}" for name in _OF_BACKUPS.split()}
 WITHHELD = {f"{prefix}:{name}" for table in (TEARDOWN, OF_OPTIONS_THAT_NO_ROLE_SETS) for prefix, names in table.items() for name in names.split()}
 
 

@@ -9,3 +9,5 @@ registry_pull_port: 5902
 ingress_http_port: 8980
 ingress_https_port: 9343
 kind_api_port: 18343
+
+slipway_backups: {} # tests/backups has them

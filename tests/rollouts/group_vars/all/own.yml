@@ -15,3 +15,5 @@ registry_pull_port: 5602
 ingress_http_port: 8680
 ingress_https_port: 9043
 kind_api_port: 18043
+
+slipway_backups: {} # their work would disturb the measured answers
