@@ -47,3 +47,6 @@
     - name: Delete the kept copy
       slipway.platform.backup_copy: *copy
       when: copy is defined
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml

@@ -37,3 +37,6 @@
 
     - name: Replace the database with the dump
       slipway.platform.postgres_load:
+
+    - name: Save the secrets and records
+      ansible.builtin.import_tasks: tasks/save.yml

@@ -6,6 +6,6 @@
     home: "{{ slipway.home }}"
     point: "{{ __save_point | default('') }}"
     before: "{{ __save_before | default('') }}"
-    # These runs make no secret, and a store that is away must not fail a release that serves.
-    required: "{{ slipway_stage | default('') not in ['rollback', 'rollout', 'promote', 'drill'] }}"
+    # A store that is away must not fail a release that serves, and a cluster that pulls its state may be out of reach.
+    required: "{{ slipway_stage | default('') not in ['rollback', 'rollout', 'promote', 'drill'] and slipway.tree | length == 0 }}"
   when: slipway_backups is defined and slipway.backups | length > 0

@@ -39,16 +39,13 @@ class Source:
 def source(scene: Scene, history: str, wanted: moments.Wanted) -> Source | None:
     """Return None if nothing is lost, and nothing earlier is asked for."""
     notes = scene.notes
-    if history or wanted != moments.LATEST:
+    if history or wanted != moments.LATEST or scene.empty:
         return _first(scene, [history] if history else scene.histories[::-1], wanted) or _refuse(scene, history, wanted)
-    others = [name for name in reversed(scene.histories) if name != scene.current]
-    if scene.empty:
-        return _first(scene, others, wanted) or _refuse(scene, "", wanted)
     if scene.lost or notes.emptied:
         name, only = (notes.history, scene.lost) if scene.lost else (notes.earlier, notes.emptied)
         found = _first(scene, [name], wanted) or _refuse(scene, name, wanted)
         return Source(name, found.snapshot, only, over=not scene.lost and bool({SECRETS, RELEASES} & set(only)))
-    return None if notes.rebuilt else _first(scene, [name for name in others if name < scene.current], wanted)
+    return None if notes.rebuilt else _first(scene, [name for name in reversed(scene.histories) if name < scene.current], wanted)
 
 
 def _first(scene: Scene, histories: Sequence[str], wanted: moments.Wanted) -> Source | None:

@@ -28,7 +28,7 @@ def is_empty(place: Place, notes: Notes) -> bool:
     if place.cluster is None:
         return True
     client, namespace = place.cluster.client, place.home.services_namespace
-    if notes.holders or history.names(client, namespace) or client.find(_DEPLOYMENT, namespace, "app.kubernetes.io/managed-by=slipway"):
+    if notes.history or history.names(client, namespace) or client.find(_DEPLOYMENT, namespace, "app.kubernetes.io/managed-by=slipway"):
         return False
     return not any(each.type.startswith(BINDING) for each in secrets.read(client, namespace=place.option["store_namespace"]).store.values())
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.state.con
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.notes import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.saved import Saved
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, opened
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, opened, remembered
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
@@ -166,6 +166,8 @@ class Rebuild:
         if self.plan.restored:
             return Result(False)
         self._note()
+        if self.plan.fresh and remembered(self.place.given).history == self.plan.history:  # a shared cluster outlives its environments
+            self._store.begin_history()
         client, namespace = self._cluster.client, self.place.home.services_namespace
         running = versions(history.standing(history.read(client, namespace, namespace)))
         names = sorted({*(running if self.plan.over else ()), *(name for part in self._swapped for name in part.services)})

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Le
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._team import cache
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
 
 
@@ -53,6 +54,9 @@ def save(place: Place, request: Request, check_mode: bool, with_parts: str = "")
     noted = notes.read(cluster)
     if noted.unfinished:
         return Result(warnings=[f"nothing was saved, because a rebuild has not ended; its source, the history {noted.plan and noted.plan.history}, stays"])
+    # Before its roles have run, and after a teardown has begun, an environment has nothing that may take the place of an earlier state.
+    if losses.is_empty(place, noted) and (len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")):
+        return Result()
     now = losses.holders(place, cluster.client)
     lost = losses.lost(noted.holders, now)
     warnings = [f"{', '.join(lost)}: lost, and not saved again; the store keeps the last backup. To bring it back: {place.command('restore')}"] if lost else []

@@ -42,12 +42,16 @@ class Result:
 
 @dataclass(frozen=True)
 class Absent:
-    """``said``: the data, and the place that has it. ``commands``: the ways to bring it back. ``lost``: its names, in a cluster that has other data."""
+    """``said``: the data, and the place that has it. ``commands``: the ways to bring it back. ``lost``: its names, in a cluster that has other data.
+
+    ``in_use``: the cluster still writes to the history that has the data.
+    """
 
     said: str
     commands: Sequence[str]
     lost: Sequence[str] = ()
     on_aws: bool = False
+    in_use: bool = False
 
 
 def check(place: Place, request: Request, check_mode: bool) -> Result:
@@ -60,21 +64,21 @@ def check(place: Place, request: Request, check_mode: bool) -> Result:
         return Result(again=True)  # the run may repair the cluster, and can't reach its data otherwise
     _refuse_unfinished(place, noted, request)
     absent = [each for each in (_in_the_store(place, noted, request), _in_a_snapshot(place, request)) if each]
-    lost = [name for each in absent for name in each.lost]
+    in_use = any(each.in_use for each in absent)
     if not absent and not noted.unfinished:
         return Result()
     said = [line for each in absent for line in (each.said, *(f"  next:  {command}" for command in each.commands))]
     embedded = place.home.provider == "kind" and not any(each.on_aws for each in absent)
-    if not (request.chosen or request.snapshot or embedded) or (lost and not request.whole):
+    if not (request.chosen or request.snapshot or embedded) or (in_use and not request.whole):
         empty = f"{place.command('site', start=EMPTY)}  # or start without it, in a new history; the store keeps the old one"
         raise Conflict("\n".join([f"{place.home.environment} would start without its data, so nothing was changed", *said, f"  next:  {empty}"]))
-    begins = request.begins and not check_mode and bool(lost or noted.unfinished)
+    begins = request.begins and not check_mode and (in_use or noted.unfinished)
     if begins:
-        _begin(place, noted, lost)
+        _begin(place, noted, [name for each in absent for name in each.lost], in_use)
     told = [f"{place.home.environment} starts empty, and this stays as it is: {each.said.strip()}. To bring it back: {each.commands[0]}" for each in absent]
-    for line in told if not (request.begins and lost) else ():
+    for line in told if not begins else ():
         place.progress(line)
-    return Result(bool(lost or noted.unfinished), begins, told)
+    return Result(in_use or noted.unfinished, begins, told)
 
 
 def _refuse_unfinished(place: Place, noted: Notes, request: Request) -> None:
@@ -98,7 +102,7 @@ def _in_the_store(place: Place, noted: Notes, request: Request) -> Absent | None
         rds = {part.name for part in place.parts if part.kind == "rds"}
         lost = [name for name in lost if not (request.snapshot and name in rds)]
         said = f"  the history {noted.history} in {location} has {', '.join(lost)}, which the cluster has lost"
-        return Absent(said, [place.command("restore")], lost, bool(rds & set(lost))) if lost else None
+        return Absent(said, [place.command("restore")], lost, bool(rds & set(lost)), True) if lost else None
     try:
         names, histories, key = _newest(place)
     except places.NoBucket:
@@ -107,7 +111,7 @@ def _in_the_store(place: Place, noted: Notes, request: Request) -> Absent | None
         return None
     commands = [place.command("restore", key=key)]
     commands += [f"{place.command('restore', key=key, history=name)}  # an earlier history" for name in histories[1:3]]
-    return Absent(f"  the history {histories[0]} in {location} has {names}", commands)
+    return Absent(f"  the history {histories[0]} in {location} has {names}", commands, in_use=stores.remembered(place.given).history in histories)
 
 
 def _newest(place: Place) -> tuple[str, list[str], str]:
@@ -116,9 +120,10 @@ def _newest(place: Place) -> tuple[str, list[str], str]:
     where, memory = places.of(given, place.progress), stores.remembered(given)
     if stores.label_of(given, where, stores.Memory()) is None:
         return "", [], ""
-    closed = [stores.Store(given, where, "", each.name, place.progress) for each in reversed(stores.histories(where)) if each.name != memory.history]
+    closed = [stores.Store(given, where, "", each.name, place.progress) for each in reversed(stores.histories(where))]
     # A history without a state is that of a first run or a rebuild that did not end.
-    filled = [each for each in closed if where.names(f"{each.path(REPOSITORY)}/snapshots")] or [each for each in closed if each.repositories()]
+    filled = [each for each in closed if where.names(f"{each.path(REPOSITORY)}/snapshots")]
+    filled = filled or [each for each in closed if each.history != memory.history and each.repositories()]
     if not filled:
         return "", [], ""
     names, listed = [each.history for each in filled], f"the backups {', '.join(filled[0].repositories())}"
@@ -140,11 +145,11 @@ def _in_a_snapshot(place: Place, request: Request) -> Absent | None:
     return None
 
 
-def _begin(place: Place, noted: Notes, lost: Sequence[str]) -> None:
+def _begin(place: Place, noted: Notes, lost: Sequence[str], in_use: bool) -> None:
     """Leave the history that has the lost data, so that nothing expires it. A cluster without one gets it from the role ``backup``."""
     assert place.cluster is not None
-    if lost:
+    if in_use:
         stores.opened(place.given, place.progress).begin_history()
-        # The data of an earlier empty start may still be wanted, too, but this loss is the later one.
+    if lost:
         noted = replace(noted, earlier=noted.history, emptied=lost)
     notes.write(place.cluster, replace(noted, holders={name: each for name, each in noted.holders.items() if lost and name not in lost}, plan=None))
