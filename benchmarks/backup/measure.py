@@ -16,13 +16,16 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(1, str(HERE.parent))
 
-import postgres  # noqa: E402  the path is set above
+import environment  # noqa: E402  the path is set above
+import postgres  # noqa: E402
 from bench import Bench  # noqa: E402
 from machine import described  # noqa: E402
 
 MEASUREMENTS: dict[str, Callable[[Bench], None]] = {
     "loss": postgres.loss,
     "loss-after-restart": postgres.loss_after_restart,
+    "volume": environment.volume,
+    "environment": environment.whole,
 }
 """Each begins with the data written and saved, and leaves the environment running."""
 

@@ -5,11 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import read
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.exchange import SWAPPED
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import server
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.notes import RELEASES, SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import BINDING
 
-_CLAIM, _DEPLOYMENT = BUILT_IN["", "v1", "PersistentVolumeClaim"], BUILT_IN["apps", "v1", "Deployment"]
+_CLAIM, _POD, _DEPLOYMENT = BUILT_IN["", "v1", "PersistentVolumeClaim"], BUILT_IN["", "v1", "Pod"], BUILT_IN["apps", "v1", "Deployment"]
 _ANY = "any"
 """The identity of a holder that a restore has put in place."""
 
@@ -47,7 +47,7 @@ def holders(place: Place, client: Client) -> dict[str, str]:
 def _holder(place: Place, client: Client, part: Part) -> str:
     if part.kind == "rds":  # a restore replaces the instance, and keeps its name
         return _ANY if has_instance(place) else ""
-    if part.kind == "postgres" and lacks_server(place):
+    if part.kind == "postgres" and lacks_server(place, client, part):
         return ""
     claim = client.get(_CLAIM, part.namespace, part.claim)
     return _ANY if claim and _identity(claim) and SWAPPED in (claim["metadata"].get("annotations") or {}) else _identity(claim)
@@ -61,10 +61,9 @@ def has_instance(place: Place) -> bool:
     return read.instance(place.aws, place.rds_name) is not None
 
 
-def lacks_server(place: Place) -> bool:
-    """Tell whether the volume of PostgreSQL is missing or empty."""
-    kind: Any = kind_of("postgres", place.site(None))
-    return bool(kind.absent())
+def lacks_server(place: Place, client: Client, part: Part) -> bool:
+    """Tell whether the volume of PostgreSQL is missing or empty. The role's result may be missing, too."""
+    return not _identity(client.get(_CLAIM, part.namespace, part.claim)) or server.refused(client.get(_POD, part.namespace, server.POD))
 
 
 def lost(before: Mapping[str, str], now: Mapping[str, str]) -> list[str]:

@@ -22,8 +22,9 @@ SECRETS, RELEASES = "the secrets", "the history of releases"
 class Plan:
     """A rebuild from the state ``snapshot`` of a history. ``to``: a moment, the name of a point, or latest. ``asked``: the variables of its command.
 
-    ``parts``: by name. ``server``: those of them that return with their whole server, before it starts. ``over``: the saved secrets and records replace
-    those that exist. ``fresh``: the cluster had no data. ``swap``: the name of the swap for the other parts. ``restored``: all data is back.
+    ``parts``: by name. ``server``: those of them that return with their whole server, before it starts. ``recovers``: the role of that server must fill
+    its volume, unless that has data. ``over``: the saved secrets and records replace those that exist. ``fresh``: the cluster had no data. ``swap``: the
+    name of the swap for the other parts. ``restored``: all data is back.
     """
 
     history: str
@@ -32,6 +33,7 @@ class Plan:
     asked: Mapping[str, str]
     parts: Sequence[str] = ()
     server: Sequence[str] = ()
+    recovers: bool = False
     over: bool = False
     fresh: bool = False
     swap: str = ""
