@@ -7,7 +7,7 @@ RDS restores only whole instances. So a database comes back through a temporary 
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import cached_property
@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.rds.insta
 from ansible_collections.slipway.platform.plugins.module_utils._backup.rds.states import MOMENT, SNAPSHOT
 from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
-from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict, Denied, NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._postgres import connection
@@ -70,9 +70,6 @@ class Rds:
             at = mark.passed(self._live.psql)
             self._remember(name, log, at)
             return [Point(part.name, at, name, f"{MOMENT}{at}") for part in parts]
-        for part in parts:
-            if not self._jobs.points(part):  # ``check`` tests the newest dump
-                self._dump(part, "")
         with self._ticker.during("Counting the rows of RDS"):
             at, prints = mark.mark(self._live.psql, [part.database for part in parts])
         self._instances.until_restorable(log, at)
@@ -130,10 +127,6 @@ class Rds:
             return [*found, f"the newest dump of {part.database} can't be restored: {error.message}"]
         late = at and self._site.clock.now() - at > self._site.store.given.settings.objectives.dumps_rpo
         return [*found, *([f"the newest dump of {part.database} is of {at:%Y-%m-%dT%H:%MZ}, older than dumps_rpo allows; see its CronJob"] if late else [])]
-
-    def login(self, part: Part, copy: Copy, binding: Mapping[str, bytes]) -> None:
-        if not self._on(copy).psql.accepts(binding["username"].decode(), binding["password"].decode(), part.database):
-            raise Denied(f"{copy.where} refuses the saved login of {part.name}")
 
     def swap(self, part: Part, label: str, keep_as: str) -> None:
         self._live.swap(part.database, label, keep_as)
@@ -231,7 +224,7 @@ class Rds:
         egress = [DNS, {"ports": [{"port": port, "protocol": "TCP"}], "to": [{"ipBlock": {"cidr": f"{address}/32"}}]}]
         policy = {"metadata": {"name": f"rds-{label}", "namespace": namespace}, "spec": {"podSelector": {}, "policyTypes": ["Egress"], "egress": egress}}
         self._jobs.client.apply(_POLICY, {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", **policy}, force=True)
-        return {"host": host, "renamed": "true", "secret_arn": instance["MasterUserSecret"]["SecretArn"]}
+        return {"host": host, "secret_arn": instance["MasterUserSecret"]["SecretArn"]}
 
     def _warn(self, warnings: Sequence[str]) -> None:
         for each in warnings:
