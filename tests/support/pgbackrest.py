@@ -81,7 +81,7 @@ class Machine:
     def __call__(self, target: object, argv: Sequence[str], timeout: float = 0, stdin: bytes = b"") -> str:
         done = subprocess.run(argv, input=stdin, env=self.variables, cwd=self.home, capture_output=True, timeout=300, check=False, **unprivileged())
         if done.returncode:
-            raise CommandFailed(done.stderr.decode(), status=done.returncode)
+            raise CommandFailed(done.stderr.decode(errors="replace"), status=done.returncode)
         return done.stdout.decode()
 
     def run(self, *argv: str) -> str:

@@ -27,7 +27,7 @@ postgres_upgrades: minor
 postgres_upgrade_timeout: 3600
 postgres_admin_extensions: [vector]
 postgres_backups: {}
-postgres_backup_hours: 6
+postgres_backup_hours: 2
 postgres_restore: {}
 
 # For Amazon RDS.

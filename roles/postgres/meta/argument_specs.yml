@@ -173,7 +173,7 @@ argument_specs:
       postgres_backup_hours:
         description: Hours between two backups of the local server. A restore replays the log since the last one, so fewer hours make it faster.
         type: int
-        default: 6
+        default: 2
       postgres_restore:
         description: >-
           Restore the whole local server if its volume is empty. C(history) names the history to read, and C(to) a moment, a point or V(latest).

@@ -132,7 +132,8 @@ __postgres_pgbackrest:
   PGBACKREST_REPO1_RETENTION_FULL_TYPE: time
   PGBACKREST_EXPIRE_AUTO: "n"
 # These are arguments of the server, so that ALTER SYSTEM can't end archiving, and the copy of an upgrade does not archive.
-__postgres_archiving: " -c archive_mode=on -c archive_command='pgbackrest archive-push %p'"
+# With the times of commits, a recovery can stop just before a DROP DATABASE.
+__postgres_archiving: " -c track_commit_timestamp=on -c archive_mode=on -c archive_command='pgbackrest archive-push %p'"
 # Each heartbeat closes a segment, which is written and replayed whole.
 __postgres_segments: --wal-segsize=1
 __postgres_metrics: "{{ lookup('ansible.builtin.file', 'backup/metrics.yml') }}"

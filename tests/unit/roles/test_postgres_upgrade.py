@@ -77,6 +77,21 @@ def test_the_record_names_the_old_version_until_the_copy_is_equal() -> None:
     assert server() == (["17", "17"], ["postgres new", "exporter new"])
 
 
+def test_only_an_image_with_pgbackrest_takes_backups_and_an_upgrade_archives_nothing() -> None:
+    def containers(**more: Any) -> dict[str, str]:
+        images = {"images": {name: {"reference": "new"} for name in ("postgres", "postgres-exporter")}}
+        access = {"env": [], "volumes": [], "volume_mounts": [], "history": "one"}
+        given = {"__postgres_version": postgres.chosen(17), "__postgres_image": images, "__postgres_access": access, "postgres_registry": {}}
+        pod = variable("postgres", "__postgres_objects", postgres_backups={"settings": {}}, **given, **more)[-1]["spec"]["template"]["spec"]
+        assert violations(pod) == []
+        return {each["name"]: " ".join(each.get("command", ())) for each in pod["containers"]}
+
+    saved, unsaved = ({"major": 15, "image": "old", "saved": each} for each in (True, False))
+    assert list(containers()) == list(containers(__postgres_old=saved)) == ["postgres", "exporter", "backup"]
+    assert list(containers(__postgres_old=unsaved)) == ["postgres", "exporter"]
+    assert containers(__postgres_old=saved, __postgres_copying=True)["postgres"].endswith("-p 5400 -c archive_mode=on")
+
+
 @dataclass
 class Volume:
     old: postgres.Server

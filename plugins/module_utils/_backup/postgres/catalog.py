@@ -88,7 +88,7 @@ class Era:
 
 @dataclass(frozen=True)
 class Plan:
-    """``options``: those of pgBackRest's restore. ``last``: the segment that the recovery must reach, where PostgreSQL itself has no target to check."""
+    """``options``: of pgBackRest's restore, with set, type and target first. ``last``: the segment to reach, where PostgreSQL has no target to check."""
 
     backup: Backup
     major: int

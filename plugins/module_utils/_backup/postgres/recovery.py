@@ -25,30 +25,43 @@ data=$volume/restoring
 for other in "$volume"/[0-9][0-9]/PG_VERSION; do
     [ ! -e "$other" ] || {{ echo "{HAS_DATA}"; exit; }}
 done
-rm -rf "$data"
-busybox mkdir "$data"
+busybox mkdir -p "$data"
 [ "$PGBACKREST_PG1_PATH" = "$volume/$major" ] || {{ echo "{OTHER_VERSION}"; exit; }}
 export PGBACKREST_PG1_PATH="$data" PGUSER=postgres PGDATABASE=postgres
-pgbackrest restore --process-max=2 --recovery-option='restore_command=pgbackrest archive-get %f "%p"' "$@"
-
 printf 'local all postgres trust\\nhostssl all postgres all reject\\nhostssl all all all scram-sha-256\\n' >"$work/pg_hba.conf"
 recorded() {{ pg_controldata "$data" | awk -v key="$1" '$1 == key {{print $NF}}'; }}
-case $purpose in
-    serve) set -- -c archive_mode=off -c fsync=off -c autovacuum=off -c "listen_addresses=${{TLS:+*}}" \\
-        ${{TLS:+-c ssl=on -c ssl_cert_file="$TLS" -c ssl_key_file="$TLS"}} ;;
-    install) set -- -c archive_mode=on -c archive_command= -c listen_addresses= ;;
-esac
-postgres -D "$data" "$@" -c hba_file="$work/pg_hba.conf" -c unix_socket_directories="$PGHOST" -c port="${{PGPORT-5432}}" -c hot_standby=off -c jit=off \\
-    -c shared_buffers=128MB -c max_wal_size=512MB -c log_timezone=UTC -c timezone=UTC -c log_checkpoints=off -c max_connections="$(recorded max_connections)" \\
-    -c max_prepared_transactions="$(recorded max_prepared_xacts)" -c max_locks_per_transaction="$(recorded max_locks_per_xact)" &
-server=$!
-until busybox grep -qs '^ready' "$data/postmaster.pid"; do
-    kill -0 $server 2>/dev/null || exit 1
-    sleep 0.2
-done
+ask() {{ psql --no-psqlrc --no-align --tuples-only --command "$1"; }}
+
+recover() {{
+    rm -rf "$data"/* "$PGBACKREST_SPOOL_PATH"
+    pgbackrest restore --process-max=2 --recovery-option='restore_command=pgbackrest archive-get %f "%p"' "$@"
+    case $purpose in
+        serve) set -- -c archive_mode=off -c fsync=off -c autovacuum=off -c "listen_addresses=${{TLS:+*}}" \\
+            ${{TLS:+-c ssl=on -c ssl_cert_file="$TLS" -c ssl_key_file="$TLS"}} ;;
+        install) set -- -c archive_mode=on -c archive_command= -c listen_addresses= ;;
+    esac
+    postgres -D "$data" "$@" -c hba_file="$work/pg_hba.conf" -c unix_socket_directories="$PGHOST" -c port="${{PGPORT-5432}}" -c hot_standby=off \\
+        -c shared_buffers=128MB -c max_wal_size=512MB -c jit=off -c log_timezone=UTC -c timezone=UTC -c datestyle=ISO -c track_commit_timestamp=on \\
+        -c max_connections="$(recorded max_connections)" -c max_prepared_transactions="$(recorded max_prepared_xacts)" \\
+        -c max_locks_per_transaction="$(recorded max_locks_per_xact)" &
+    server=$!
+    until busybox grep -qs '^ready' "$data/postmaster.pid"; do
+        kill -0 $server 2>/dev/null || exit 1
+        sleep 0.2
+    done
+}}
+
+recover "$@"
+# Recovery goes on to the first commit after a moment, but DROP DATABASE destroys before it commits. Then stop at the last commit before the moment.
+xid=$(ask "SELECT xid FROM pg_last_committed_xact() WHERE EXISTS (SELECT FROM pg_database WHERE datconnlimit = -2)")
+if [ -n "$xid" ] && [ "$2" = --type=time ]; then
+    pg_ctl stop --pgdata="$data" --mode=immediate >/dev/null
+    backup=$1
+    shift 3
+    recover "$backup" --type=xid --target="$xid" "$@"
+fi
 
 # Without a target, PostgreSQL takes the first segment that it can't get for the end of the log.
-ask() {{ psql --no-psqlrc --no-align --tuples-only --command "$1"; }}
 reached=$(ask "SELECT pg_last_xact_replay_timestamp()")
 if [ "$(ask "SELECT substr(pg_walfile_name(pg_last_wal_replay_lsn() - 1), 9) >= substr('$last', 9) COLLATE \\"C\\"")" != t ]; then
     pg_ctl stop --pgdata="$data" --mode=immediate >/dev/null
@@ -57,9 +70,9 @@ if [ "$(ask "SELECT substr(pg_walfile_name(pg_last_wal_replay_lsn() - 1), 9) >= 
     exit 1
 fi
 if [ "$purpose" = install ]; then
-    for name in restore_command recovery_target recovery_target_time recovery_target_lsn recovery_target_inclusive recovery_target_action \\
-        recovery_target_timeline; do ask "ALTER SYSTEM RESET $name" >/dev/null; done
     pg_ctl stop --pgdata="$data" --timeout=3600 >/dev/null
+    busybox sed -i '/^restore_command\\|^recovery_target/d' "$data/postgresql.auto.conf"
+    busybox sync "$data/postgresql.auto.conf" "$data"
     mv "$data" "$volume/$major"
     busybox sync "$volume"
 fi
