@@ -47,7 +47,7 @@ def holders(place: Place, client: Client) -> dict[str, str]:
 def _holder(place: Place, client: Client, part: Part) -> str:
     if part.kind == "rds":  # a restore replaces the instance, and keeps its name
         return _ANY if has_instance(place) else ""
-    if part.kind == "postgres" and lacks_server(place, client, part):
+    if part.kind == "postgres" and lacks_server(client, part):
         return ""
     claim = client.get(_CLAIM, part.namespace, part.claim)
     return _ANY if claim and _identity(claim) and SWAPPED in (claim["metadata"].get("annotations") or {}) else _identity(claim)
@@ -61,7 +61,7 @@ def has_instance(place: Place) -> bool:
     return read.instance(place.aws, place.rds_name) is not None
 
 
-def lacks_server(place: Place, client: Client, part: Part) -> bool:
+def lacks_server(client: Client, part: Part) -> bool:
     """Tell whether the volume of PostgreSQL is missing or empty. The role's result may be missing, too."""
     return not _identity(client.get(_CLAIM, part.namespace, part.claim)) or server.refused(client.get(_POD, part.namespace, server.POD))
 

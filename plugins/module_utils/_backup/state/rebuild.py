@@ -92,7 +92,7 @@ def _with_parts(place: Place, made: Plan, state: State, only: Sequence[str] | No
     if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
         parts = [part for part in parts if part.kind != "rds"]  # RDS has outlived the cluster, and is newer than any backup
     server = [part for part in parts if part.kind == "postgres"]
-    absent = server and (place.cluster is None or losses.lacks_server(place, place.cluster.client, server[0]))
+    absent = server and (place.cluster is None or losses.lacks_server(place.cluster.client, server[0]))
     # An attempt with another moment may have left all or half of a server in a new cluster. Its databases are then swapped, too.
     recovers = bool(absent or (server and made.fresh))
     return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers)
