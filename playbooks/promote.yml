@@ -202,6 +202,15 @@
       ansible.builtin.include_tasks: tasks/backup.yml
       when: __promotion_provisions
 
+    - name: Name the new volumes that have no backups yet
+      ansible.builtin.debug:
+        msg: "no CronJob saves {{ __promotion_unsaved | join(', ') }} yet: run site.yml --tags backup, or promote with -e provision=true"
+      vars:
+        __promotion_backup: "{{ backup_result | default({}) }}"
+        __promotion_known_claims: "{{ __promotion_backup.backups | default([]) | map(attribute='claim') + __promotion_backup.scheduled | default([]) }}"
+        __promotion_unsaved: "{{ (release_result | default({})).backups | default([]) | map(attribute='claim') | difference(__promotion_known_claims) }}"
+      when: slipway.backups | length > 0 and __promotion_unsaved | length > 0
+
     - name: Save the result of that role
       ansible.builtin.include_tasks: tasks/end.yml
       vars:

@@ -26,7 +26,9 @@ def run(world: World, playbook: str, **extra: str) -> None:
 
 def test_a_volume_is_saved_beside_its_pod_and_without_it(world: World) -> None:
     run(world, "backup")
-    nodes = [kubectl(world, "get", "pods", each, "--sort-by=.metadata.creationTimestamp", "--output=jsonpath={.items[-1].spec.nodeName}") for each in (_JOB, _KEEPER)]
+    nodes = [
+        kubectl(world, "get", "pods", each, "--sort-by=.metadata.creationTimestamp", "--output=jsonpath={.items[-1].spec.nodeName}") for each in (_JOB, _KEEPER)
+    ]
     assert nodes[0] == nodes[1]
     kubectl(world, "scale", "deployment/keeper", "--replicas=0")
     try:

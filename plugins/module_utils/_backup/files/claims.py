@@ -41,7 +41,7 @@ class User:
     def identity(self) -> Object:
         """The user and the groups with which it writes."""
         mounting = (each for each in self.pod["containers"] if any(mount["name"] == self.volume for mount in each.get("volumeMounts") or ()))
-        given = {**(self.pod.get("securityContext") or {}), **(next(mounting, {}).get("securityContext") or {})}
+        given = {**(self.pod.get("securityContext") or {}), **(next(mounting, Object()).get("securityContext") or {})}
         return {key: given[key] for key in ("runAsUser", "runAsGroup", "fsGroup", "supplementalGroups") if key in given}
 
 

@@ -27,7 +27,7 @@ UNFINISHED = "slipway.platform/unfinished"
 """Annotation of a copy until it is restored and compared."""
 SWAPPED = "slipway.platform/swapped"
 _PLAN, _VOLUME = (BUILT_IN["", "v1", kind] for kind in ("ConfigMap", "PersistentVolume"))
-_SIZE = {"f:spec": {"f:resources": {"f:requests": {"f:storage": {}}}}}
+_SIZE: Object = {"f:spec": {"f:resources": {"f:requests": {"f:storage": {}}}}}
 _OURS = [{"manager": MANAGER, "operation": "Apply", "apiVersion": "v1", "fieldsType": "FieldsV1", "fieldsV1": _SIZE}]
 
 

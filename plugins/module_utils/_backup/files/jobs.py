@@ -58,9 +58,8 @@ class Jobs:
     def scheduled(self, part: Part, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
         work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
-        return [*manifests.needed(work), manifests.cron_job(work, rpo or self.site.store.given.settings.objectives.files_rpo)], bool(
-            work.access and work.access.changed
-        )
+        cron_job = manifests.cron_job(work, rpo or self.site.store.given.settings.objectives.files_rpo)
+        return [*manifests.needed(work), cron_job], bool(work.access and work.access.changed)
 
     def save(self, part: Part, source: Source, name: str) -> Point:
         """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
@@ -87,7 +86,7 @@ class Jobs:
         """Return the error of the part's newest backup that has ended; empty if it succeeded."""
         ended = [(ready.verdict(each), each["metadata"]) for each in self.client.find(JOB, part.namespace, _saving(part))]
         ended = [(verdict, job) for verdict, job in ended if verdict.state != "waiting"]
-        verdict, job = max(ended, key=lambda each: each[1]["creationTimestamp"], default=(ready.READY, {}))
+        verdict, job = max(ended, key=lambda each: each[1]["creationTimestamp"], default=(ready.READY, Object()))
         if verdict.state != "failed":
             return ""
         said = self._result(part.namespace, job["name"]).get("error")

@@ -136,7 +136,7 @@ def _job(work: Work) -> Object:
     source, ours = work.source, _container(work)
     labels, affinity = _placed(work)
     items = [{"key": key, "path": f"{_PACKAGE.replace('.', '/')}/{file.relative_to(_CORE)}"} for key, file in _program().items()]
-    *first, last = (*source.before, ours, *source.after)
+    *first, last = [*source.before, ours, *source.after]
     pod = {
         "restartPolicy": "Never",
         "automountServiceAccountToken": False,

@@ -26,6 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import 
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 SET = "backup-jobs"
+_ABSENT = f"{NAME}.claims names {{}}, but there is no such claim: correct the name, restore the claim, or call it dispensable in an earlier entry"
 
 
 @dataclass(frozen=True)
@@ -45,7 +46,8 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     kubeconfig = Path(option["state"]["kubeconfig"])
     if check_mode and not kubeconfig.exists():
         return Result()
-    client, objects, granted, entries, warnings = Client(connect(kubeconfig)), list[Object](), False, [], []
+    client, granted = Client(connect(kubeconfig)), False
+    objects, entries, warnings = list[Object](), list[Object](), list[str]()
     if option["backups"]:
         given, results = Given.of(option["backups"]), dict(Results.among(option["results"]).by_role)
         entries, warnings = _entries(client, given.settings.claims, results)
@@ -73,8 +75,11 @@ def _entries(client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapp
         present = {each["metadata"]["name"] for each in claims.lasting(client, wish.namespace)}
         known = present | {part.claim for part in (*roles, *saved) if part.namespace == wish.namespace and part.claim and "*" not in part.claim}
         names = sorted(name for name in known if fnmatchcase(name, wish.claim))
-        if not wish.dispensable and not present.intersection(names):
-            warnings.append(f"{NAME}.claims names {wish.namespace}/{wish.claim}, but there is no such claim: correct the name, or restore the claim")
+        if not wish.dispensable:
+            absent = [name for name in names or [wish.claim] if name not in present and (wish.namespace, name) not in found]
+            warnings += [_ABSENT.format(f"{wish.namespace}/{name}") for name in absent]
+        if any((part.role, part.namespace, part.claim) == ("postgres", wish.namespace, wish.claim) for part in roles):
+            warnings.append(f"{NAME}.claims has no effect on {wish.namespace}/{wish.claim}: pgBackRest always saves PostgreSQL")
         for entry in _of(wish, [*names, wish.claim] if wish.dispensable or "*" not in wish.claim else names):
             found.setdefault((wish.namespace, entry["claim"]), entry)
     return list(found.values()), warnings

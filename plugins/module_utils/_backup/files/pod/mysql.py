@@ -20,6 +20,8 @@ DEADLINE = 24 * 3600
 _CLIENT = ("--no-defaults", "--skip-ssl", "--default-character-set=utf8mb4", "--max-allowed-packet=1G")
 _CONTENT = ("--single-transaction", "--routines", "--events", "--hex-blob", "--dump-history", "--no-tablespaces", "--skip-dump-date")
 _TABLE = re.compile(rb"-- Dumping data for table `(.*)`\n")
+_ROW = re.compile(rb"(?:INSERT INTO (?:`[^`]*`|[^`])*? VALUES )?(\(.*\))[,;]\n")
+"""Each row has a line. If a statement names the columns, its first row follows on the same line."""
 _END = b"-- Dump completed\n"
 
 
@@ -62,9 +64,9 @@ def summary(lines: Iterable[bytes]) -> listing.Summary:
             tables[table := begun[1]] = (0, 0)
         elif line == b"UNLOCK TABLES;\n":
             table = None
-        elif table is not None and line.startswith(b"("):
+        elif table is not None and (row := _ROW.fullmatch(line)):
             count, total = tables[table]
-            tables[table] = (count + 1, listing.added(total, line[:-2]))  # a row is a line, which ends with a comma or a semicolon
+            tables[table] = (count + 1, listing.added(total, row[1]))
     if line != _END:
         raise CommandFailed("the dump is cut off: it lacks its last line")
     return {name.replace(b"``", b"`").decode(errors="backslashreplace"): (count, f"{total:064x}") for name, (count, total) in tables.items()}

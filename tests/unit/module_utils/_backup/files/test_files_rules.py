@@ -46,8 +46,10 @@ def test_writers_cause_no_difference_but_a_lost_file_does(tmp_path: Path) -> Non
             change(live, chance)
         before = list(listing.hashed(live))
         tick(tmp_path, before)
-        for step in (change, change, lambda *_: shutil.copytree(live, copy), change):
-            step(live, chance)
+        change(live, chance)
+        change(live, chance)
+        shutil.copytree(live, copy)
+        change(live, chance)
         record = list(listing.settled(live, before, 0))
         assert listing.summary(listing.comparable(record, listing.hashed(copy))) == listing.summary(record), seed
         if still := [each.path for each in record if not each.folder and each.hash != listing.MOVING]:
@@ -126,6 +128,7 @@ def test_the_schedule_meets_the_objective(minutes: int) -> None:
 def test_a_dump_that_ends_anywhere_else_is_refused() -> None:
     lines = [b"-- Dumping data for table `a``b`\n", b"INSERT INTO `a``b` VALUES\n", b"(1),\n", b"(2);\n", b"UNLOCK TABLES;\n", b"-- Dump completed\n"]
     assert mysql.summary(lines)["a`b"][0] == 2
+    assert mysql.summary([lines[0], b"INSERT INTO `a``b` (` VALUES (`) VALUES (1),\n", *lines[3:]]) == mysql.summary(lines)
     for end in range(len(lines)):
         with pytest.raises(CommandFailed, match="cut off"):
             mysql.summary(lines[:end])

@@ -219,7 +219,14 @@ def mariadb(programs: Path, home: Path) -> Iterator[tuple[dict[str, str], Callab
     (home / "users.sql").write_text(users + "CREATE USER mysql@localhost;\nGRANT ALL ON *.* TO mysql@localhost WITH GRANT OPTION;\n")
     common = ["--no-defaults", f"--basedir={programs}/mysql/usr", f"--datadir={home}/data", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M"]
     subprocess.run(["sh", f"{programs}/mysql/usr/bin/mariadb-install-db", *common, "--skip-test-db", "--force"], capture_output=True, check=True)
-    listening = [f"--port={port}", "--bind-address=127.0.0.1", "--socket=../s", "--skip-name-resolve", "--character-set-server=utf8mb4", f"--init-file={home}/users.sql"]
+    listening = [
+        f"--port={port}",
+        "--bind-address=127.0.0.1",
+        "--socket=../s",
+        "--skip-name-resolve",
+        "--character-set-server=utf8mb4",
+        f"--init-file={home}/users.sql",
+    ]
     client = ["mariadb", "--no-defaults", "--skip-ssl", "--socket=s", "--user=mysql", "--skip-column-names", "--default-character-set=utf8mb4", "shop_db"]
     with subprocess.Popen(["mariadbd", *common, *listening, *(["--user=root"] if os.geteuid() == 0 else [])], stderr=subprocess.DEVNULL) as server:
         try:
