@@ -177,6 +177,11 @@ suites:
       - tests/unit/plugin_utils
     paths: [plugins, tests/support]
     cost: 100
+  unit-backup:
+    slow: [tests/unit/module_utils/_backup]
+    packages: [_backup]
+    roles: [backup, mysql, redis]
+    cost: 300
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     packages: [_environment, _inventory, _project, _promotion, _report, _run, _serving, _team]
