@@ -6,22 +6,12 @@ from __future__ import annotations
 
 import json
 import subprocess
-from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack
 
 import pytest
 from backups.world import NAMESPACE, STORE, World, flipped, replaced, until
 
 ROWS = "INSERT INTO kept SELECT generate_series(1, 100)"
-
-
-@contextmanager
-def applied(world: World, manifest: dict) -> Iterator[None]:
-    world.kubectl("apply", "--filename=-", stdin=json.dumps(manifest))
-    try:
-        yield
-    finally:
-        world.kubectl("delete", "--filename=-", stdin=json.dumps(manifest))
 
 
 def pods(world: World) -> list[str]:
@@ -63,16 +53,6 @@ def test_a_damaged_base_backup_fails(world):
         world.drill().failed("hello-db, restore")
 
 
-def test_a_damaged_index_fails(world):
-    """The function changes below its index, as a collation does with a new C library."""
-    function = "CREATE OR REPLACE FUNCTION public.shifted(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN n + {}; END';"
-    with world.table("kept", "n int"):
-        world.sql(f"{ROWS}; {function.format(0)} CREATE INDEX stale ON kept (public.shifted(n)); {function.format(1)}")
-        drill = world.drill()
-    world.sql("DROP FUNCTION public.shifted")
-    drill.failed("hello-db, damage", "stale")
-
-
 def test_damaged_files_fail(world):
     packs = world.files("volume-keeper-data", "data/*/*")
     if not packs:
@@ -83,23 +63,36 @@ def test_damaged_files_fail(world):
         world.drill().failed("keeper-data, restore")
 
 
-def test_a_claim_that_nobody_declares_fails_although_no_pod_mounts_it(world):
+@pytest.fixture(scope="module")
+def with_faults(world):
+    """A single drill with three faults, so that none may hide another."""
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}
-    with applied(world, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "forgotten", "namespace": "default"}, "spec": spec}):
-        world.drill().failed("default/forgotten")
+    claim = json.dumps({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "forgotten", "namespace": "default"}, "spec": spec})
+    patch = ("patch", "secret", "hello-cache", "--namespace=hello", "--patch")
+    # The function changes below its index, as a collation does with a new C library.
+    function = "CREATE OR REPLACE FUNCTION public.shifted(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN n + {}; END';"
+    with ExitStack() as undo:
+        undo.callback(world.sql, "DROP FUNCTION IF EXISTS public.shifted")
+        undo.enter_context(world.table("kept", "n int"))
+        world.sql(f"{ROWS}; {function.format(0)} CREATE INDEX stale ON kept (public.shifted(n)); {function.format(1)}")
+        world.kubectl("apply", "--filename=-", stdin=claim)
+        undo.callback(world.kubectl, "delete", "--filename=-", stdin=claim)
+        world.kubectl(*patch, json.dumps({"stringData": {"key": "encrypts the sessions"}}))
+        undo.callback(world.kubectl, *patch, json.dumps({"data": {"key": None}}))
+        return world.drill()
 
 
-def test_a_secret_that_the_store_lacks_fails(world):
-    def patch(value):
-        world.kubectl("patch", "secret", "hello-cache", "--namespace=hello", f"--patch={json.dumps({'stringData': value, 'data': {'key': None}})}")
+def test_a_damaged_index_fails(with_faults):
+    with_faults.failed("hello-db, damage", "stale")
 
-    patch({"key": "encrypts the sessions"})
-    try:
-        drill = world.drill()
-    finally:
-        patch({})
-    drill.failed("secret hello-cache")
-    assert "encrypts" not in drill.shown
+
+def test_a_claim_that_nobody_declares_fails_although_no_pod_mounts_it(with_faults):
+    with_faults.failed("default/forgotten")
+
+
+def test_a_secret_that_the_store_lacks_fails(with_faults):
+    with_faults.failed("secret hello-cache")
+    assert "encrypts" not in with_faults.shown
 
 
 def test_a_saved_password_that_does_not_open_the_copy_fails(world):
