@@ -16,3 +16,9 @@ def world() -> World:
         assert done.returncode == 0, done.stdout
         made.save()
     return made
+
+
+@pytest.fixture(scope="module")
+def saved(world: World) -> None:
+    """Other files begin new histories, in which a part may have no backup yet."""
+    world.save()

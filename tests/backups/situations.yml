@@ -10,6 +10,8 @@ files:
   outcome: tests/unit/module_utils/_backup/drill/test_outcome.py
   postgres: tests/unit/module_utils/_backup/test_pgbackrest.py
   rebuild: tests/unit/module_utils/_backup/state/test_rebuild.py
+  rds: tests/unit/module_utils/_aws/rds/test_rds_backups.py
+  dumps: tests/unit/module_utils/_backup/rds/test_rds_sql.py
   bucket: tests/unit/module_utils/_backup/store/test_bucket_store.py
 
 situations:
@@ -98,7 +100,17 @@ situations:
       - volumes::test_a_volume_is_saved_beside_its_pod_and_without_it
       - drill::test_a_claim_that_nobody_declares_fails_although_no_pod_mounts_it
 
+  - what: pg_dump is older than its server, and saves nothing
+    seen: [GitLab 2017]
+    defence: The job fails, and raises an alert
+    tests: ["dumps::test_a_pg_dump_that_is_too_old_fails_the_job"]
+
   # --- keys, places and time
+  - what: A restored RDS instance lacks its managed password
+    seen: ["terraform-provider-aws#33699"]
+    defence: A restore sets it again, and logs in; the drill also logs in as each service
+    tests: ["rds::test_a_copy_has_the_groups_of_its_source_and_a_password_and_a_killed_run_finds_it"]
+
   - what: The repository's password is wrong when it is needed
     seen: ["velero#7525"]
     defence: A drill with the key of a person
@@ -122,4 +134,7 @@ situations:
   - what: The account or the site is lost, together with its backups
     seen: [Code Spaces 2014, OVH 2021, UniSuper 2024]
     defence: The store is a locked bucket in another account and region; the drill names a store that is not
-    tests: ["outcome::test_a_store_that_shares_the_fate_of_its_environment_is_named", "bucket::test_the_bucket_of_another_is_used_but_not_changed"]
+    tests:
+      - outcome::test_a_store_that_shares_the_fate_of_its_environment_is_named
+      - bucket::test_the_bucket_of_another_is_used_but_not_changed
+      - rds::test_the_standby_region_restores_without_the_first

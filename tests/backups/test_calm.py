@@ -6,9 +6,12 @@ from __future__ import annotations
 
 import os
 
+import pytest
+
 DRILLS = int(os.environ.get("SLIPWAY_DRILLS", "20"))
 
 
+@pytest.mark.usefixtures("saved")
 def test_no_drill_fails_under_load(world):
     failed = []
     with world.writing(writers=4):

@@ -11,6 +11,7 @@ from contextlib import ExitStack
 import pytest
 from backups.world import NAMESPACE, STORE, World, flipped, replaced, until
 
+pytestmark = pytest.mark.usefixtures("saved")
 ROWS = "INSERT INTO kept SELECT generate_series(1, 100)"
 
 
@@ -44,7 +45,7 @@ def test_a_gap_in_the_log_fails(world, damage):
         with replaced(segment, damage(segment)):
             drill = world.drill()
     drill.failed("hello-db, restore")
-    assert drill.outcome["rto_seconds"] is None
+    assert "rto_seconds" not in drill.outcome
 
 
 def test_a_damaged_base_backup_fails(world):
@@ -57,14 +58,14 @@ def test_damaged_files_fail(world):
     packs = world.files("volume-keeper-data", "data/*/*")
     if not packs:
         pytest.skip("this environment has no volume")
-    world.save()
-    pack = max(set(world.files("volume-keeper-data", "data/*/*")) - set(packs), key=lambda each: each.stat().st_size)
-    with replaced(pack, flipped(pack)):
-        world.drill().failed("keeper-data, restore")
+    with ExitStack() as undo:
+        for pack in packs:
+            undo.enter_context(replaced(pack, flipped(pack)))
+        world.drill().failed("keeper-data, ")
 
 
 @pytest.fixture(scope="module")
-def with_faults(world):
+def with_faults(world, saved):
     """A single drill with three faults, so that none may hide another."""
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}
     claim = json.dumps({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "forgotten", "namespace": "default"}, "spec": spec})

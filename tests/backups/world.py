@@ -149,10 +149,10 @@ def replaced(file: Path, content: bytes | None) -> Iterator[None]:
         file.chmod(status.st_mode)
 
 
-def flipped(file: Path, share: float = 0.5) -> bytes:
+def flipped(file: Path) -> bytes:
     """Return the content of a file with one wrong bit."""
     content = bytearray(file.read_bytes())
-    content[int(len(content) * share)] ^= 1
+    content[len(content) // 2] ^= 1
     return bytes(content)
 
 

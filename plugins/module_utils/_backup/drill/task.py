@@ -18,13 +18,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.parts imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state import saved
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import opened
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, opened
 from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NOT_YET, Busy, Denied, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
@@ -75,7 +76,7 @@ def _check(params: Mapping[str, Any]) -> None:
         raise InvalidInput(f"timeout is {params['timeout']}: write the seconds in which the services must start, such as 600")
 
 
-def _store(given: Given, outcome: Outcome, progress: Progress) -> Any:
+def _store(given: Given, outcome: Outcome, progress: Progress) -> Store | None:
     """Return the store, or None if it can't be used: that is a failed drill. A person's wrong key is only bad input, and must not close the gate."""
     try:
         with outcome.recovering():
@@ -146,8 +147,10 @@ class Drill:
             made.callback(self.box.stop)
             (fence,) = self.box.run([fence], seconds)
             self._log_in(data.copies)
-            for name in sorted(users.intersection(skips)):
-                outcome.note(_subject(name), "start", [f"it was not started on the copies, because {NAME}.drill.skip_start names it"], Verdict.NOT_YET)
+            idle = users.intersection(self.site.results.get("release", {}).get("services", ())) - {each.name for each in released.services}
+            for name in sorted(idle):
+                why = f"{NAME}.drill.skip_start names it" if name in skips else "it has no web process"
+                outcome.note(_subject(name), "start", [f"it was not started on the copies, because {why}"], Verdict.NOT_YET)
             # Services write, so they come after the comparison. Without all its data, a service could only fail for a cause that is known by now.
             if released.services and len(data.copies) == len(outcome.parts):
                 self._start(released, data.copies, fence, seconds)
@@ -161,7 +164,7 @@ class Drill:
                     services.log_in(run, self.box.namespace, copy.access, binding)
                     self.outcome.note(part.name, "login")
 
-    def _start(self, released: services.Released, copies: Mapping[Part, Copy], fence: dict[str, Any], seconds: int) -> None:
+    def _start(self, released: services.Released, copies: Mapping[Part, Copy], fence: Object, seconds: int) -> None:
         self.outcome.images = {each.name: each.spec["containers"][0]["image"] for each in released.services}
         subjects = list(map(_subject, self.outcome.images))
         with self.outcome.checking("start", *subjects), self.outcome.recovering():
