@@ -7,6 +7,7 @@ from __future__ import annotations
 import subprocess
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 
 from bench import Bench, cost, until
@@ -39,15 +40,18 @@ def loss_after_restart(bench: Bench) -> None:
 def _lose_and_restore(bench: Bench, when: str) -> None:
     before, acknowledged = bench.digest(), _written_until_the_loss(bench)
     bench.kubectl("delete", "persistentvolumeclaim/data-postgres-0", "pod/postgres-0")
-    with cost() as spent:
-        bench.playbook("site.yml", "--tags=postgres", '--extra-vars={"postgres_restore": {"to": "latest"}}')
-        newest = float(bench.sql("SELECT coalesce(extract(epoch FROM max(at)), 0) FROM bench_events;"))
-        bench.sql("INSERT INTO bench_events DEFAULT VALUES;")
+    with cost() as whole, ThreadPoolExecutor() as pool:
+        with cost() as spent:
+            run = pool.submit(bench.playbook, "playbooks/restore.yml", "--extra-vars=confirm=local")
+            until(lambda: wait([run], timeout=1).done or bench.sql("DELETE FROM bench_events WHERE false; SELECT 1;"))
+        run.result()
+    newest = float(bench.sql("SELECT coalesce(extract(epoch FROM max(at)), 0) FROM bench_events;"))
     lost = [each for each in acknowledged if each > newest]
     seconds = lost[-1] - lost[0] if lost else 0
     bench.tell(f"acknowledged writes lost with the volume{when}", f"{len(lost)}, of {seconds:.1f} s", f"{_LOST_SECONDS} s", seconds <= _LOST_SECONDS)
     equal, bound = bench.digest() == before, _BACK_SECONDS * max(1, bench.gigabytes)
     bench.tell(f"PostgreSQL back{when}", f"{spent}; {'equal' if equal else 'DIFFERENT'} rows", f"{bound:g} s", equal and spent.seconds <= bound)
+    bench.tell("restore.yml to its end", whole)
 
 
 def _written_until_the_loss(bench: Bench) -> list[float]:

@@ -9,22 +9,25 @@ import shutil
 import signal
 import socket
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TypeVar
+from typing import Any, TypeVar
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import recovery
+from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import pods, recovery
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.catalog import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.databases import Databases
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.server import VOLUME, Server
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs as Streams
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import InPod, Login, Pod
+from moto.server import create_backend_app
 from support import postgres
 from support.roles import variable
+from werkzeug.serving import ThreadedWSGIServer
 
 from simulator.world.postgres.programs import Programs, unprivileged
 
@@ -147,6 +150,32 @@ class Machine:
         if not (line := recovery.outcome(self.log)):
             raise CommandFailed(recovery.failure(self.log, plan))
         return line
+
+
+class _Tls(ThreadedWSGIServer):
+    def shutdown_request(self, request: Any) -> None:
+        with suppress(OSError):  # pgBackRest takes an end without TLS's notice for an error
+            request.unwrap()
+        request.close()
+
+
+@contextmanager
+def in_a_bucket(pod: Machine) -> Iterator[None]:
+    """Give the pod a bucket of moto on loopback in place of its folder."""
+    pem, authority = pods.certificate("localhost")
+    (pod.home / "s3.pem").write_bytes(pem)
+    (pod.home / "ca.crt").write_text(authority)
+    app = create_backend_app("s3")
+    app.test_client().put("/backups")
+    with _Tls("127.0.0.1", 0, app, ssl_context=(str(pod.home / "s3.pem"),) * 2) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        given = {"TYPE": "s3", "PATH": f"/{pod.home.parent.name}", "S3_BUCKET": "backups", "S3_REGION": "us-east-1", "S3_KEY": "a", "S3_KEY_SECRET": "b"}
+        given |= {"S3_ENDPOINT": "localhost", "STORAGE_PORT": str(server.port), "S3_URI_STYLE": "path", "STORAGE_CA_FILE": str(pod.home / "ca.crt")}
+        pod.variables |= {f"PGBACKREST_REPO1_{key}": value for key, value in given.items()}
+        try:
+            yield
+        finally:
+            server.shutdown()
 
 
 def _below(pid: int) -> list[int]:

@@ -166,7 +166,6 @@ class Given:
     kubeconfig: str = ""
     embedded: str = ""
     eks: str = ""
-    postgres_provider: str = ""
     aws: Mapping[str, str] = field(default_factory=dict)
     secrets: Mapping[str, Any] = field(default_factory=dict)
     key: str = ""

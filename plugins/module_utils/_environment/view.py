@@ -166,7 +166,6 @@ def _backups(environment: Environment, key: str) -> dict[str, Any]:
         "state_namespace": settings.slipway_state_namespace,
         "kubeconfig": environment.kubeconfig,
         "embedded": f"slipway-{settings.local_name}" if settings.cluster_provider == "kind" else "",
-        "postgres_provider": settings.postgres_provider,
         "eks": settings.eks_name if settings.cluster_provider == "eks" else "",
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile, "account": settings.aws_account_id},
         "secrets": _secret_store(environment),

@@ -144,9 +144,10 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, lis
     """Check the settings against their environment, and return the public keys of each recipient."""
     where = given.settings.store
     if isinstance(where, Bucket):
-        if not where.credentials and (not given.eks or given.postgres_provider == "local"):
-            reason = "Debian's pgBackRest does not know Pod Identity" if given.eks else "only pods on EKS have an identity in AWS"
-            raise InvalidInput(f"{NAME}.store needs credentials, because {reason}: write the name of a secret (docs/backups.md)")
+        if not where.credentials and not given.eks:
+            raise InvalidInput(
+                f"{NAME}.store needs credentials, because only pods on EKS have an identity in AWS: write the name of a secret (docs/backups.md)"
+            )
         if not given.settings.recipients and not check_mode:  # a first look at the plan and its cost needs no key
             raise InvalidInput(_NOBODY)
         if where.ca_file:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Let pods on EKS reach a bucket of AWS by Pod Identity, so that no key of AWS is stored. restic knows it since 0.17, pgBackRest only since 2.58."""
+"""Let pods on EKS reach a bucket of AWS by Pod Identity, so that no key of AWS is stored. restic knows it since 0.17; pgBackRest has a wrapper."""
 
 from __future__ import annotations
 

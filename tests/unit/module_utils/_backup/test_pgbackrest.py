@@ -298,6 +298,23 @@ def test_a_database_returns_beside_the_live_one_and_the_swap_keeps_the_old_one(l
     assert beside.copies("shop") == []
 
 
+def test_a_bucket_holds_backups_points_and_timelines(programs: dict[int, Programs]) -> None:
+    with pgbackrest.machine(programs[17]) as live, pgbackrest.in_a_bucket(live):
+        live.start().sql(SHOP)
+        live.server.save()
+        write(live)
+        live.server.record(mark.mark(live.server.psql, "one")[0])
+        write(live)
+        live.lose()
+        found = live.server.read()
+        live.recover(found.plan(found.kept("shop").points[-1]), "install")
+        write(live.start(), 1)
+        live.lose()
+        live.recover(live.server.read().plan(None), "install")
+        assert count(live.start()) == 101
+        assert list(live.store.iterdir()) == []
+
+
 @pytest.mark.parametrize("major", [15, 17])
 def test_pgbackrest_gets_the_credentials_of_pod_identity(programs: dict[int, Programs], major: int) -> None:
     chance = random.Random(major)

@@ -111,8 +111,8 @@ def test_pods_get_an_identity_that_teardown_removes(site: Site, account: aws.Aws
 
 
 def test_settings_that_could_not_work_are_refused(site: Site) -> None:
-    with pytest.raises(InvalidInput, match="pgBackRest does not know Pod Identity"):
-        site.ensure(postgres_provider="local")
+    with pytest.raises(InvalidInput, match="only pods on EKS have an identity"):
+        site.ensure(eks="")
     site.settings = {"store": STORE}
     assert "nobody could open" in site.ensure(check_mode=True).warnings[0]
     with pytest.raises(InvalidInput, match="nobody could open"):
