@@ -71,7 +71,8 @@ class Run:
 
     def on_this_machine(self, settings: Settings) -> bool:
         """Whether the run builds images, or works on the containers of an embedded cluster. Only that needs root, Linux and the machine's lock."""
-        return self.builds or (settings.cluster_provider == "kind" and ("kind" in self.roles or self.stage in _ON_NODES))
+        mounts = "backup" in self.roles and bool(settings.slipway_backups) and self.stage != "deploy"
+        return self.builds or (settings.cluster_provider == "kind" and ("kind" in self.roles or mounts or self.stage in _ON_NODES))
 
     @property
     def uses_cluster(self) -> bool:

@@ -20,7 +20,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Co
 from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
-_GENERATED = "generated"
 _NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a disaster: list files with public keys, such as [inventories/keys/ada.age.pub]"
 
 
@@ -71,8 +70,10 @@ def check(given: Given, new_store: bool, check_mode: bool, progress: Progress) -
     except Unreachable:  # the run may start this cluster, which may have the password and the credentials
         _people(given, check_mode, progress)
         if isinstance(given.settings.store, Folder):
-            store.label_of(given, place := places.of(given, progress), Memory())
+            label = store.label_of(given, place := places.of(given, progress), Memory())
             place.check_room(0)
+            if label and given.key:
+                store.password(given, place, label, progress)
         return Checked({})
     planned = plan(given, new_store, check_mode, progress)
     if not check_mode and planned.label:
@@ -122,7 +123,7 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
     changes += [*wrapped, *began]
     if isinstance(settings.store, Folder) and store.cluster(given):
         changes += [f"mount it in {node}" for node in folder.mount(given.embedded, settings.store.path, made.id, check_mode)]
-    gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, _GENERATED})
+    gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, keys.GENERATED})
     warnings = [f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"] if gone else []
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
     return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, [*planned.warnings, *warnings])
@@ -157,7 +158,7 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, lis
     elif given.state_dir and any(where.path.is_relative_to(each.resolve()) for each in (Path(given.state_dir), given.project_dir / ".slipway")):
         raise InvalidInput(f"{NAME}.store.path is among the files of an environment, which are deleted with it: name a folder outside, or leave path out")
     elif not given.settings.recipients:
-        return {_GENERATED: [keys.public(where.key_file, progress)]} if where.key_file.exists() else {}
+        return {keys.GENERATED: [keys.public(where.key_file, progress)]} if where.key_file.exists() else {}
     return keys.recipients(given.settings.recipients)
 
 
@@ -182,11 +183,11 @@ def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[
     people, where = planned.people, made.given.settings.store
     if not people and isinstance(where, Folder):
         if check_mode:
-            return {_GENERATED: []}, [f"generate the key {where.key_file}"]
+            return {keys.GENERATED: []}, [f"generate the key {where.key_file}"]
         with places.InFolder(where).told("written"):
             _keep_from_git(where.key_file, made.given.project_dir)
             keys.generate(where.key_file, made.progress)
-        people = {_GENERATED: [keys.public(where.key_file, made.progress)]}
+        people = {keys.GENERATED: [keys.public(where.key_file, made.progress)]}
 
     def label(wrapped: bytes) -> Label:
         return Label(made.given.environment, made.id, people, hashlib.sha256(wrapped).hexdigest())

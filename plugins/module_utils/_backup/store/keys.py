@@ -18,6 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._programs import 
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
 
+GENERATED = "generated"
+"""The recipient of a folder for which the inventory names nobody."""
 _SECONDS = 60.0
 _PUBLIC = re.compile(r"(age1[0-9a-z]{50,}|ssh-(?:ed25519|rsa) [A-Za-z0-9+/=]+)(?: .*)?")
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-----")
@@ -52,6 +54,11 @@ def recipients(files: Iterable[Path]) -> dict[str, list[str]]:
     return found
 
 
+def whose(people: Iterable[str]) -> str:
+    names = printable(" or ".join(people)) or "a recipient"
+    return "the key that was generated beside it" if names == GENERATED else f"the private key of {names}"
+
+
 def generate(file: Path, progress: Progress) -> None:
     _files.write(file, _command.run([_program("age-keygen", progress)], deadline=_SECONDS).stdout)
 
@@ -84,7 +91,7 @@ def unwrap(wrapped: bytes, key: Path, location: str, people: Iterable[str], prog
     if "passphrase" in done.stderr:
         raise InvalidInput(f"key: {key} has a passphrase, for which a playbook can't ask: pass an unlocked copy, as docs/backups.md shows")
     if re.search("no identity matched|incorrect identity", done.stderr):
-        raise Denied(f"the key {key} does not open the backup store {location}: use the key of {printable(' or '.join(people)) or 'a recipient'}")
+        raise Denied(f"the key {key} does not open the backup store {location}: use {whose(people)}")
     if re.search(r"error: reading|identit", done.stderr):
         raise InvalidInput(f"key: {key} is damaged, or of a type that age does not know: use a key of age, or of SSH with Ed25519 or RSA")
     raise Conflict(f"the wrapped password of the backup store {location} is damaged: run site.yml on the environment, which writes it again")

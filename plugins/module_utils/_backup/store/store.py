@@ -13,6 +13,7 @@ A cluster writes to one history, and remembers it together with the store. So it
 from __future__ import annotations
 
 import json
+import os
 import re
 import secrets
 from collections.abc import Mapping
@@ -22,7 +23,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _stored
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Folder, Given
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import keys, places
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, InvalidInput, NotFound
@@ -150,12 +151,22 @@ def opened(given: Given, progress: Progress, check_mode: bool = False) -> Store:
 
 def found(given: Given, progress: Progress) -> Store | None:
     """Return the store, or None if it was never made. Raise if it is unreachable, has vanished, is another environment's, or no key opens it."""
-    place, memory = places.of(given, progress), remembered(given)
+    memory = remembered(given)
+    given = _of_cluster(given, memory)
+    place = places.of(given, progress)
     label = label_of(given, place, memory)
     if label is None:
         return None
     history = memory.history if memory.id == label.id and memory.history in place.names(HISTORIES) else ""
     return Store(given, place, password(given, place, label, progress), history, progress)
+
+
+def _of_cluster(given: Given, memory: Memory) -> Given:
+    """Follow an embedded cluster that another checkout has made to the default folder of that checkout."""
+    default, theirs = Path(FOLDER, given.environment), Path(memory.location)
+    if given.settings.store == Folder((given.project_dir / default).resolve()) and theirs.parts[-2:] == default.parts and os.access(theirs, os.F_OK):
+        return replace(given, settings=replace(given.settings, store=Folder(theirs)))
+    return given
 
 
 def histories(place: places.Place) -> list[History]:
@@ -212,8 +223,10 @@ def password(given: Given, place: places.Place, label: Label, progress: Progress
     generated = store.key_file if isinstance(store, Folder) and store.key_file.exists() else None
     key = Path(given.key).expanduser() if given.key else generated
     if key is None:
-        people = printable(" or ".join(label.recipients)) or "a recipient"
-        raise Denied(f"this environment does not have the password of the backup store {store.location}: add -e key=FILE with the private key of {people}")
+        lost = ". If it is lost, move the store away to start without its backups" if keys.GENERATED in label.recipients else ""
+        raise Denied(
+            f"this environment does not have the password of the backup store {store.location}: add -e key=FILE with {keys.whose(label.recipients)}{lost}"
+        )
     wrapped = place.read(WRAPPED)
     if wrapped is None:
         raise Conflict(f"the backup store {store.location} lacks {WRAPPED}: run site.yml on the environment, which writes it again")

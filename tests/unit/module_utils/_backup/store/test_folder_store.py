@@ -79,7 +79,7 @@ def test_people_are_added_and_removed_without_a_private_key(site: Site) -> None:
     site.settings = {"recipients": ["ada.pub"]}
     site.ensure()
     password = site.opened().password
-    refused(site, Denied, "does not open the backup store .* use the key of ada", key=bob)
+    refused(site, Denied, "does not open the backup store .* use the private key of ada", key=bob)
     site.settings = {"recipients": ["bob.pub"]}
     assert "ada may have kept the password" in site.ensure().warnings[0]
     site.lose_cluster()
@@ -108,6 +108,12 @@ def test_a_store_that_has_vanished_is_not_an_empty_one(site: Site) -> None:
     assert site.ensure().history == first, "a store that was moved goes on"
     shutil.rmtree(site.project / "away")
     assert site.ensure(new_store=True).history != first
+
+
+def test_a_second_checkout_finds_the_store_of_its_cluster(site: Site) -> None:
+    first = site.ensure()
+    found = site.opened(project_dir=str(site.project / "second"))
+    assert (found.location, found.history) == (first.location, first.history)
 
 
 def test_other_places_are_refused(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
