@@ -83,7 +83,7 @@ class Grant:
     @property
     def access(self) -> Access:
         plain, secret = self._restic() if self.program == "restic" else self._pgbackrest()
-        env = [{"name": name, "value": value} for name, value in plain.items()]
+        env: list[Object] = [{"name": name, "value": value} for name, value in plain.items()]
         env += [{"name": name, "valueFrom": {"secretKeyRef": {"name": self.name, "key": key}}} for name, key in secret.items()]
         if self.bucket is None:
             volume = {"name": "backup-store", "persistentVolumeClaim": {"claimName": self.name} | self._read_only}

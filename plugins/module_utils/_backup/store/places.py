@@ -233,6 +233,8 @@ class InBucket:
         what, code, kind = f"the backup store {self.bucket.location}", errors.code_of(error), type(error).__name__
         if code and (FULL.search(str(error)) or code == "507"):
             return full(self.bucket.location, printable(code))
+        if self.bucket.endpoint and code in ("InternalError", "500") and permission == "s3:PutObject":  # some servers say no more when they are full
+            return Unreachable(f"{what} can be read, but not written ({code}): see whether the server is full, and read its log")
         if code == "NoSuchBucket":
             return NoBucket(f"{what} does not exist: create the bucket, or correct {NAME}.store.bucket")
         if kind == "SSLError":
