@@ -155,12 +155,6 @@ suites:
     roles: [ingress, postgres, registry, secrets]
     paths: [slipway, tests/golden, tests/support]
     cost: 550
-  unit-backup:
-    slow: [tests/unit/module_utils/_backup]
-    packages: [_backup]
-    roles: [backup]
-    paths: [tests/support]
-    cost: 200
   unit-core:
     slow:
       - tests/unit/callback

@@ -85,14 +85,15 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
     """Read all, and write nothing. ``new_store``: go on although the store is not the one that the cluster remembers."""
     people = _people(given, check_mode, progress)
     place, memory = places.of(given, progress), store.remembered(given)
-    expected, options = replace(memory, location="") if new_store else memory, bucket.wanted(given, place)
+    expected, options = replace(memory, location="") if new_store else memory, dict[str, Any]()
     try:
+        options = bucket.wanted(given, place)
         warnings = bucket.check_lock(place, bool(options))
         place.names("")
-    except places.NoBucket:
-        if not options:
+    except places.NoBucket as error:
+        if not options and not check_mode:  # a first look at the plan and its cost needs no bucket
             raise
-        place, warnings = places.Absent(), []
+        place, warnings = places.Absent(), [] if options else [error.message]
     label = store.label_of(given, place, expected)
     present = place.names("") if label is None and isinstance(place, places.InFolder) else []
     if others := [name for name in present if not name.startswith(".") and name not in ("lost+found", store.WRAPPED)]:
