@@ -179,8 +179,8 @@ suites:
     cost: 100
   unit-backup:
     slow: [tests/unit/module_utils/_backup]
-    packages: [_backup]
-    roles: [backup, mysql, redis]
+    packages: [_backup, _dumps]
+    roles: [backup, mysql, postgres, redis]
     cost: 300
   unit-playbooks:
     slow: [tests/unit/test_*.py]

@@ -192,4 +192,4 @@ class Postgres:
 
 
 def _damage(label: str) -> str:
-    return f"the backup {label} has damaged pages of the live server, so no older one expires; see docs/backups.md, 'PostgreSQL'"
+    return f"the backup {label} has damaged pages of the live server, so no older one expires; see docs/runbooks/BackupDamagedPage.md"
