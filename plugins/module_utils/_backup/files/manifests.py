@@ -97,7 +97,7 @@ def schedule(objective: timedelta, name: str) -> str:
 def cron_job(work: Work, objective: timedelta) -> Object:
     spec = {
         "schedule": schedule(objective, work.name),
-        "timeZone": "Etc/UTC",
+        "timeZone": "UTC",  # the only zone that an API server without a database of zones knows
         "concurrencyPolicy": "Forbid",
         "successfulJobsHistoryLimit": 1,
         "failedJobsHistoryLimit": 1,
