@@ -325,7 +325,7 @@ suites:
     cleanup: ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true; rm -rf .slipway-backups/backups .slipway-backups/backups.key
     roles: [backup]
     packages: [_backup]
-    paths: [playbooks/drill.yml, tests/backups]
+    paths: [playbooks/backup.yml, playbooks/clone.yml, playbooks/drill.yml, playbooks/restore.yml, tests/backups]
     cost: 1500
   conformance:
     command: make conformance

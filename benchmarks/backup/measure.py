@@ -18,12 +18,14 @@ sys.path.insert(1, str(HERE.parent))
 
 import environment  # noqa: E402  the path is set above
 import postgres  # noqa: E402
+import service  # noqa: E402
 from bench import Bench  # noqa: E402
 from machine import described  # noqa: E402
 
 MEASUREMENTS: dict[str, Callable[[Bench], None]] = {
     "loss": postgres.loss,
     "loss-after-restart": postgres.loss_after_restart,
+    "service": service.away,
     "volume": environment.volume,
     "environment": environment.whole,
 }

@@ -125,7 +125,7 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
 
 def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
     swaps.site.progress(f"An earlier run began to {begun.action}; this run finishes that")
-    if not check_mode:
+    if not (check_mode or begun.stopped):  # stopped services have written nothing since the comparison, and should not wait for another
         bring.compare(swaps, begun)
     return Prepared(begun.action, begun.name)
 

@@ -1,0 +1,81 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Return a service to a moment as a user does: after a dropped table, a killed run and a failed migration."""
+
+from __future__ import annotations
+
+import re
+import shutil
+
+import pytest
+from backups.world import NAME, PROJECT, World
+
+OWNED = "SET ROLE hello_db_owner; DROP TABLE IF EXISTS orders; CREATE TABLE orders AS SELECT generate_series(1, 100) AS id"
+
+
+def restore(world: World, to: str, service: str = "hello", **more) -> str:
+    """Return the name of the kept data."""
+    done = world.run("playbooks/restore.yml", service=service, to=to, confirm=NAME, **more)
+    assert done.returncode == 0, done.stdout
+    return re.findall(r"is kept as (old[0-9]+)", done.stdout)[-1]
+
+
+def delete(world: World, *names: str) -> None:
+    for name in names:
+        done = world.run("playbooks/delete.yml", copy=name)
+        assert done.returncode == 0, done.stdout
+
+
+def copies(world: World) -> list[str]:
+    return world.sql("SELECT datname FROM pg_database WHERE datname ~ '[.]'").split()
+
+
+@pytest.fixture
+def moment(world):
+    """The last moment at which the table orders had its rows."""
+    world.sql(OWNED)
+    yield world.sql("SELECT to_json(clock_timestamp()) #>> '{}'; DELETE FROM orders WHERE id > 1")
+    world.sql("DROP TABLE IF EXISTS orders")
+
+
+def test_rows_return_only_after_the_answer_and_the_restore_can_be_undone(world, moment):
+    refused = world.run("playbooks/restore.yml", service="hello", to=moment)
+    assert refused.returncode != 0
+    assert re.search(r"public.orders +1 +100", refused.stdout), refused.stdout
+    assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("1", [])
+    kept = restore(world, moment)
+    assert world.sql("SELECT count(*) FROM orders") == "100"
+    delete(world, restore(world, kept))
+    assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("1", [])
+
+
+def test_a_run_that_is_killed_while_it_copies_has_changed_nothing(world, moment):
+    world.run("playbooks/restore.yml", meanwhile=lambda: bool(copies(world)), service="hello", to=moment)
+    assert world.sql("SELECT count(*) FROM orders") == "1"
+    delete(world, restore(world, moment))
+    assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("100", [])
+
+
+def test_a_failed_migration_prints_the_command_that_undoes_it(world, moment, tmp_path):
+    source = shutil.copytree(PROJECT / "examples/hello", tmp_path / "hello")
+    score = source / "score.yaml"
+    score.write_text(score.read_text().replace("args: [migrate]", "args: [no-such-command]"))
+    services = [
+        {"name": "hello", "source": str(source), "replicas": 1, "autoscaling": False},
+        {"name": "keeper", "source": "tests/backups/keeper", "replicas": 1},
+    ]
+    failed = world.run("site.yml", "--tags=release", slipway_services=services)
+    [point] = re.findall(r"before this migration: .*restore.yml .* -e service=hello -e to=(\S+)", failed.stdout)
+    world.sql("DROP TABLE orders")
+    delete(world, restore(world, point))
+    assert world.sql("SELECT count(*) FROM orders") == "1"
+
+
+def test_a_service_with_a_volume_is_stopped_for_the_swap_and_starts_again(world):
+    def python(code: str) -> str:
+        return world.kubectl("exec", "--namespace=hello", "deployment/keeper", "--", "/usr/bin/python3.11", "-c", code)
+
+    world.save()
+    python("open('/data/late', 'w')")
+    delete(world, restore(world, "latest", "keeper"))
+    assert python("import os; print(sorted({'late', 'seal'} & set(os.listdir('/data'))))") == "['seal']"
