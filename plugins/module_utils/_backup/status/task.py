@@ -5,17 +5,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from concurrent.futures import Future, wait
 from dataclasses import dataclass
 from datetime import datetime
+from threading import Thread
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _table
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Site, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Kind, Part, Site, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.status import judge
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Finding, Verdict, attention
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import drills
@@ -23,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._sign.dsse import
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 
 _BACKUP, _DRILL = "last backup", "last drill"
+SECONDS = 60
 
 
 @dataclass(frozen=True)
@@ -64,10 +67,26 @@ def _began(site: Site) -> datetime:
 def _parts(site: Site, objectives: Objectives, began: datetime) -> Iterator[Finding]:
     for kind, parts in by_kind(declared(site.results), site):
         try:
-            judged = [judge.backup(kept, objectives, began, utc_now()) for kept in kind.kept(parts, flush=False)]
+            judged = [judge.backup(kept, objectives, began, utc_now()) for kept in _in_time(kind, parts)]
         except SlipwayError as error:
             judged = [(Verdict.UNKNOWN, error.message)] * len(parts)
         yield from (_finding(part.name, _BACKUP, each) for part, each in zip(parts, judged, strict=True))
+
+
+def _in_time(kind: Kind, parts: Sequence[Part]) -> list[Kept]:
+    """Ask a kind, but not as patiently as a restore does: people look at the status just when a server or the store hangs."""
+    answer: Future[list[Kept]] = Future()
+
+    def ask() -> None:
+        try:
+            answer.set_result(kind.kept(parts, flush=False))
+        except Exception as error:  # noqa: BLE001 - the caller raises it
+            answer.set_exception(error)
+
+    Thread(target=ask, daemon=True).start()
+    if not wait([answer], SECONDS).done:
+        raise Unreachable(f"its points were not listed within {SECONDS} s; to wait longer, run backup.yml -e list=true")
+    return answer.result()
 
 
 def _drill(state: Mapping[str, Any], objectives: Objectives, began: datetime | None) -> judge.Judged:

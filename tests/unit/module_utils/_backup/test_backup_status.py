@@ -7,11 +7,13 @@ from __future__ import annotations
 import random
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from threading import Event
+from unittest.mock import Mock
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Point
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Objectives
-from ansible_collections.slipway.platform.plugins.module_utils._backup.status import judge
+from ansible_collections.slipway.platform.plugins.module_utils._backup.status import judge, task
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.statements import Fact
 from support.prod import running_prod
 
@@ -59,3 +61,12 @@ def test_a_lost_store_is_unknown_and_hides_no_failed_drill(tmp_path: Path) -> No
         store, drill = prod.module("backup_status", site=site)["findings"]
         assert (store["verdict"], drill["verdict"], drill["reason"].endswith("ago: rows differ")) == ("unknown", "bad", True)
         assert prod.module("backup_status", site={**site, "backups": {}})["checks"] == []
+
+
+def test_a_kind_that_hangs_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:
+    ends = Event()
+    monkeypatch.setattr(task, "SECONDS", 0)
+    monkeypatch.setattr(task, "by_kind", lambda *_: [(Mock(kept=lambda *_, **__: ends.wait()), [Part("uploads", "volume")])])
+    [found] = task._parts(Mock(results={}), GOALS, NOW)
+    ends.set()
+    assert (found.subject, found.verdict) == ("uploads", "unknown")
