@@ -80,7 +80,7 @@ def _in_time(kind: Kind, parts: Sequence[Part]) -> list[Kept]:
     def ask() -> None:
         try:
             answer.set_result(kind.kept(parts, flush=False))
-        except Exception as error:  # noqa: BLE001 - the caller raises it
+        except Exception as error:  # the caller raises it
             answer.set_exception(error)
 
     Thread(target=ask, daemon=True).start()
