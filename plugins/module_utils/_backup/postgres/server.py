@@ -31,7 +31,8 @@ def history(pod: Object | None) -> str:
 
 
 def serves(pod: Object | None) -> bool:
-    return bool(pod and _status(pod, "postgres").get("ready"))
+    """Tell whether the server has passed its startup probe. On a busy node, the readiness probe times out although the server answers."""
+    return bool(pod and _status(pod, "postgres").get("started"))
 
 
 def refused(pod: Object | None) -> bool:
