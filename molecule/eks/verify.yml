@@ -13,7 +13,7 @@
 
     - name: Check the resources with the modules of amazon.aws
       tags: deep
-      ansible.builtin.import_tasks: witness.yml
+      ansible.builtin.import_tasks: tasks/witness.yml
 
     - name: Check the endpoint, the support status and the subnets
       ansible.builtin.assert:

@@ -14,7 +14,7 @@
       ansible.builtin.include_tasks: ../shared/results.yml
 
     - name: Check the resources with the modules of amazon.aws
-      ansible.builtin.import_tasks: witness.yml
+      ansible.builtin.import_tasks: tasks/witness.yml
 
     - name: Create a service with a route
       slipway.platform.k8s_apply:

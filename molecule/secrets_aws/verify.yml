@@ -13,7 +13,7 @@
       ansible.builtin.include_tasks: ../shared/results.yml
 
     - name: Check the resources with the modules of amazon.aws
-      ansible.builtin.import_tasks: witness.yml
+      ansible.builtin.import_tasks: tasks/witness.yml
 
     - name: Check that only the requested secrets are copied
       ansible.builtin.command:
