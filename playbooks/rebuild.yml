@@ -48,7 +48,7 @@
     - name: Ensure the cluster, its services and their data
       ansible.builtin.import_tasks: tasks/provision.yml
       vars:
-        postgres_restore: "{{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}"
+        __slipway_postgres_restore: "{{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}"
 
     - name: Ensure the released images
       slipway.platform.backup_rebuild:

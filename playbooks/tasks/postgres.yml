@@ -21,5 +21,6 @@
     postgres_network: "{{ slipway.network if postgres_provider == 'rds' else {} }}"
     postgres_ca_file: "{{ slipway_state_dir }}/rds/ca.crt"
     postgres_backups: "{{ slipway.backups }}"
+    postgres_restore: "{{ __slipway_postgres_restore | default({}) }}"
     postgres_tags: "{{ slipway.tags }}"
   tags: postgres

@@ -65,6 +65,9 @@ class Result:
 
 def check(given: Given, new_store: bool, check_mode: bool, progress: Progress) -> Checked:
     """Raise the errors of ``ensure`` before a run has touched anything."""
+    # After a first run that failed, no result names the cluster, which has the password all the same.
+    if not given.kubeconfig and given.state_dir and (kubeconfig := Path(given.state_dir, "kubeconfig")).exists():
+        given = replace(given, kubeconfig=str(kubeconfig), secrets={**given.secrets, "kubeconfig": str(kubeconfig)})
     try:
         store.remembered(given)
     except Unreachable:  # the run may start this cluster, which may have the password and the credentials
