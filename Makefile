@@ -44,8 +44,8 @@ rollback: runtime ## return to the previous release
 	@ansible-playbook playbooks/rollback.yml -i local $(ARGS)
 
 .PHONY: rehearse
-rehearse: machine ## run an AWS environment on this machine, with a simulated AWS: make rehearse ENV=prod [PLAYBOOK=site.yml] [FAULTS=file] [MISSING=list] [ARGS="--check --diff"]
-	@scripts/rehearse $(ENV) $(if $(PLAYBOOK),--playbook $(PLAYBOOK)) $(if $(FAULTS),--faults $(FAULTS)) $(if $(MISSING),--missing $(MISSING)) -- $(ARGS)
+rehearse: machine ## run an AWS environment on this machine, with a simulated AWS: make rehearse ENV=prod [PLAYBOOK=site.yml] [FAULTS=file] [MISSING=list] [LOSE=region] [ARGS="--check --diff"]
+	@scripts/rehearse $(ENV) $(if $(PLAYBOOK),--playbook $(PLAYBOOK)) $(if $(FAULTS),--faults $(FAULTS)) $(if $(MISSING),--missing $(MISSING)) $(if $(LOSE),--lose $(LOSE)) -- $(ARGS)
 
 .PHONY: rehearse-down
 rehearse-down: machine ## remove a rehearsed environment: make rehearse-down ENV=prod

@@ -21,9 +21,9 @@
        release_result, backup_result]
     __slipway_first: "{{ 'kind_result' not in __slipway_returned.results }}"
   pre_tasks:
-    - name: End this play if a service is named
+    - name: End this play if a service is named, or a failover has nothing more to do
       ansible.builtin.meta: end_play
-      when: service is defined
+      when: service is defined or (__failover is defined and (ansible_check_mode or __failover.change | length == 0))
 
     - name: Check the options
       ansible.builtin.assert:
@@ -49,6 +49,7 @@
       ansible.builtin.import_tasks: tasks/provision.yml
       vars:
         __slipway_postgres_restore: "{{ {'history': __rebuild.plan.history, 'to': __rebuild.plan.to} if __rebuild.plan.recovers else {} }}"
+        __slipway_records: "{{ 'keep' if __rebuild.plan.fresh else 'add' }}"
 
     - name: Ensure the released images
       slipway.platform.backup_rebuild:
@@ -70,6 +71,21 @@
         release_registry: "{{ slipway.registry_access }}"
         rollout: full # no old version runs, with which steps could compare it
       when: slipway.services | length > 0
+
+    - name: Note the new region in the backup store
+      slipway.platform.backup_region:
+        site: "{{ lookup('slipway.platform.site') }}"
+        home: "{{ slipway.home }}"
+        step: move
+        zones: "{{ eks_zones }}"
+      when: __failover is defined
+
+    # The records still name the load balancer of the lost cluster. They move only now that the services answer.
+    - name: Move the DNS records
+      ansible.builtin.include_tasks: tasks/ingress.yml
+      vars:
+        __slipway_records: replace
+      when: __rebuild.plan.fresh and ingress_provider == 'aws'
 
     - name: Add observability after a first release
       ansible.builtin.include_tasks: tasks/answering.yml

@@ -28,6 +28,10 @@
         aws: "{{ (slipway.run.aws | combine({'kubeconfig': ''})) if slipway.on_aws else omit }}"
         lock: "{{ '/run/slipway/' ~ slipway.local_name ~ '.lock' if cluster_provider == 'kind' else omit }}"
 
+    - name: Check the region
+      ansible.builtin.import_tasks: tasks/region.yml
+      when: cluster_provider == 'eks' and slipway.backups | length > 0
+
     - name: Take the Lease of the embedded cluster, if it answers
       slipway.platform.lease:
         home: "{{ slipway.home }}"

@@ -13,7 +13,7 @@
     metrics: "{{ slipway.observability_profile != 'off' and cluster_provider == 'eks' }}"
     backups:
       bucket_region: "{{ '' if __slipway_estimated_store.endpoint is defined else __slipway_estimated_store.region | default('') }}"
-      standby_region: "{{ slipway_backups.standby.region | default('') }}"
+      standby_region: "{{ slipway.standby_region }}"
   register: __slipway_estimate
   vars:
     __slipway_estimated_store: "{{ slipway_backups.store | default({}, true) }}"

@@ -8,6 +8,7 @@
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
     ingress_hostnames: "{{ slipway.hosts }}"
     ingress_routes: "{{ slipway.route_limits }}"
+    ingress_records: "{{ __slipway_records | default('add') }}"
     ingress_tls_dir: "{{ slipway_state_dir }}/tls"
     ingress_registry: "{{ slipway.registry }}"
     ingress_route_namespaces: "{{ slipway.route_namespaces }}"

@@ -6,6 +6,14 @@
 - name: Check inventory and machine
   ansible.builtin.import_tasks: preflight.yml
 
+# A rollback must never wait for the store.
+- name: Check the region
+  ansible.builtin.import_tasks: region.yml
+  when:
+    - slipway_backups is defined and slipway.standby_region | length > 0
+    - __failover is not defined and slipway.run.uses_cluster and slipway_stage != 'rollback' and not rollback | default(false) | bool
+    - not slipway_offline | default(false)
+
 # A takeover ends another run, so the playbooks first make sure that their rollback is allowed.
 - name: Take the Lease, if the cluster answers
   ansible.builtin.import_tasks: lease.yml

@@ -17,7 +17,7 @@
     postgres_registry: "{{ slipway.registry }}"
     postgres_tls: "{{ slipway.tls.postgres if postgres_provider == 'local' else {} }}"
     postgres_databases: "{{ __slipway_score.resources.postgres }}"
-    postgres_standby_region: "{{ (slipway_backups | default({}, true)).standby.region | default('') }}"
+    postgres_standby_region: "{{ slipway.standby_region }}"
     postgres_network: "{{ slipway.network if postgres_provider == 'rds' else {} }}"
     postgres_ca_file: "{{ slipway_state_dir }}/rds/ca.crt"
     postgres_backups: "{{ slipway.backups }}"

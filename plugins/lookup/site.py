@@ -47,4 +47,6 @@ class LookupModule(EnvironmentLookup):
             "results": {f"{role}_result": result for role, result in environment.results.by_role.items()},
             "commands": {name: started().command(name) for name in ("restore", "clone", "delete", "rollback", "site", "backup", "teardown")},
         }
+        if "__failover" in variables:  # restore.yml would work in the lost region
+            site["commands"]["restore"] = started().command("failover")
         return [site]

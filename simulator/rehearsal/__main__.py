@@ -21,6 +21,7 @@ def arguments(given: list[str]) -> argparse.Namespace:
     parser.add_argument("--faults", type=Path, help="a file with a JSON list of faults to inject into AWS; see simulator/README.md")
     parser.add_argument("--outside", default="", metavar="ADDRESS", help="place this machine outside the VPC, at this public address (default: inside)")
     parser.add_argument("--missing", choices=("refuse", "list"), default="refuse", help="refuse calls that the pipeline's role may not make, or only list them")
+    parser.add_argument("--lose", choices=("region",), help="first destroy the environment's region; from then on, refuse and count each call to it")
     parser.add_argument("--down", action="store_true", help="remove the simulated AWS and all resources in it")
     return parser.parse_args(given)
 
@@ -34,6 +35,8 @@ def main(given: list[str]) -> int:
         if options.down:
             rehearsal.down()
             return 0
+        if options.lose:
+            rehearsal.lose_region()
         return rehearsal.run(Wanted(options.playbook, tuple(more), options.faults, refuses=options.missing == "refuse"))
     except (RehearsalError, ProcessError, WorldError) as error:
         sys.stderr.write(f"rehearse: {error}\n")

@@ -17,12 +17,15 @@ KEY = "rehearsal.key"
 """The private key of a further recipient, in the folder around the rehearsal."""
 
 
-def variables(around: Path, region: str) -> dict[str, Any]:
+def variables(around: Path, region: str, account: str) -> dict[str, Any]:
     """Return the variables that replace the inventory's."""
     given = json.loads((around / "backups.json").read_text())
     if not given or not isinstance(given, dict):
         return {}
     ours = {name: value for name, value in given.items() if name != "registry"}
+    if standby := (given.get("standby") or {}).get("region"):
+        region = standby
+        ours |= {"registry": {"host": f"{account}.dkr.ecr.{standby}.amazonaws.com/backups"}} if given.get("registry") else {}
     ours["recipients"] = [*(given.get("recipients") or ()), str(_public_key(around / KEY))]
     if (given.get("store") or {}).get("endpoint"):
         ours["store"] = {"bucket": "slipway-rehearsal-backups", "region": region}

@@ -60,6 +60,11 @@ class Folders:
         return self.around / "credentials"
 
     @property
+    def lost(self) -> Path:
+        """Names the region that the rehearsal has lost."""
+        return self.around / "lost-region"
+
+    @property
     def variables(self) -> Path:
         return self.around / "environment"
 
@@ -87,6 +92,7 @@ class Facts:
     people: tuple[str, ...]
     store_account: str = ""
     store_profile: str = ""
+    standby: str = ""
 
 
 def read(file: Path) -> Facts:

@@ -6,7 +6,10 @@
   gather_facts: false
   vars:
     __tls: "{{ rehearsal_around }}/tls"
-    __ecr: "{{ aws_account_id }}.dkr.ecr.{{ aws_region }}.amazonaws.com"
+    __moved: "{{ aws_region == rehearsal_lost | default('') }}"
+    __region: "{{ __backups.standby.region if __moved else aws_region }}"
+    __zones: "{{ __backups.standby.zones | default(eks_zones | map('replace', aws_region, __region), true) if __moved else eks_zones }}"
+    __ecr: "{{ aws_account_id }}.dkr.ecr.{{ __region }}.amazonaws.com"
     __operator: "{{ secrets_operator_image | default('ghcr.io/external-secrets/external-secrets') }}"
     __backups: "{{ {'store': {}, 'standby': {}} | combine(slipway_backups | default({}, true)) }}"
     __world: "{{ lookup('ansible.builtin.file', rehearsal_around ~ '/world/state.json') | from_json }}"
@@ -27,7 +30,8 @@
       vars:
         __facts:
           account: "{{ aws_account_id | string }}"
-          region: "{{ aws_region }}"
+          region: "{{ __region }}"
+          standby: "{{ __backups.standby.region | default('') }}"
           profile: "{{ aws_profile | default('') }}"
           zone: "{{ (ingress_aws | default({})).zone | default('') if ingress_provider == 'aws' else '' }}"
           people: "{{ eks_access | default([]) | map(attribute='principal_arn') | unique | list }}"
@@ -99,7 +103,7 @@
         kind_nodes: "{{ [{'role': 'control-plane'}] + __workers }}"
         __workers: >-
           {%- set items = [] -%}
-          {%- for zone in eks_zones -%}
+          {%- for zone in __zones -%}
           {%-   set _ = items.append({'role': 'worker', 'zone': zone}) -%}
           {%- endfor -%}
           {{ items }}

@@ -22,3 +22,4 @@
         registry_name: "{{ rehearsal_name }}-registry"
         registry_network: "{{ rehearsal_name }}"
         registry_path: "{{ rehearsal_around }}/registry"
+      when: not rehearsal_keeps_registry | default(false)

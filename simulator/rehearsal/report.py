@@ -20,7 +20,8 @@ from simulator.world.parts import Part, summary
 class Asked:
     """The activity of the simulated AWS during a run. ``notes``: messages from its parts.
 
-    ``missing``: the permissions that the pipeline's role lacked. ``exemption``: why they were not checked.
+    ``missing``: the permissions that the pipeline's role lacked. ``exemption``: why they were not checked. ``lost``: the calls to a lost
+    region; None if there is no such region.
     """
 
     calls: Sequence[Call]
@@ -29,6 +30,7 @@ class Asked:
     notes: Sequence[str]
     missing: Sequence[str] = ()
     exemption: str = ""
+    lost: Sequence[str] | None = None
 
 
 def lines(ran: Ran, asked: Asked, addresses: Sequence[str]) -> list[str]:
@@ -37,6 +39,7 @@ def lines(ran: Ran, asked: Asked, addresses: Sequence[str]) -> list[str]:
     found += ["", *calls(asked.calls), "", *writes(asked.calls), "", *tasks(ran.tasks)]
     found += ["", "Notes:", *(f"  {each}" for each in asked.notes)] if asked.notes else []
     found += ["", *_permissions(asked)]
+    found += [] if asked.lost is None else ["", f"Calls to the lost region: {len(asked.lost) or 'none'}", *(f"  {each}" for each in sorted({*asked.lost}))]
     found += ["", f"Violations of AWS's models: {len(asked.violations) or 'none'}", *(f"  {each}" for each in asked.violations)]
     return found + (["", "Try these commands:", *(f"  {each}" for each in addresses)] if addresses else [])
 

@@ -15,13 +15,13 @@ import sys
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from simulator import files, playbook
 from simulator.permissions import Permissions
-from simulator.rehearsal import account, backups, facts, lock, process, report, resolver, role
+from simulator.rehearsal import account, backups, facts, lock, loss, process, report, resolver, role
 from simulator.rehearsal.facts import Folders, RehearsalError
 from simulator.world.parts import Part
 
@@ -58,7 +58,7 @@ class Rehearsal:
         ran, asked = self.rehearse(wanted)
         for line in report.lines(ran, asked, self._addresses(process.state(self.folders.world))):
             self.say(line)
-        return ran.status or int(bool(asked.violations or asked.missing))
+        return ran.status or int(bool(asked.violations or asked.missing or asked.lost))
 
     def rehearse(self, wanted: Wanted) -> tuple[playbook.Ran, report.Asked]:
         """Run the playbook; return its outcome and the calls that AWS got meanwhile."""
@@ -80,11 +80,34 @@ class Rehearsal:
             _exchange(urllib.request.Request(faults, data=wanted.faults.read_bytes()))
         exemption = role.exemption(self.folders.checkout, wanted.playbook)
         _limit(state["url"], None if exemption else role.permissions(self.folders.checkout, wanted.refuses))
+        places, lost = f"{state['url']}/_simulator/world/places", self._lost()
         try:
-            ran = self._play(wanted, environment)
-            return ran, _asked(state["url"], len(before[0]), len(before[1]), exemption)
+            with loss.refusing(lost, state["address"], lambda given: _exchange(urllib.request.Request(places, json.dumps(given).encode()))) as refused:
+                ran = self._play(wanted, environment)
+            asked = _asked(state["url"], len(before[0]), len(before[1]), exemption)
         finally:
             _limit(state["url"], None)  # the user's shell may do anything in this account
+        of_pods = [each.partition(":")[0] for each in asked.notes if f"{lost}." in each.partition(":")[0] and "the gate for pods" in each]
+        signed = [f"{each.service} {each.operation}" for each in asked.calls if each.region == lost]
+        return ran, replace(asked, lost=[*refused, *of_pods, *signed]) if lost else asked
+
+    def lose_region(self) -> None:
+        """Destroy the environment's region. The next ``have`` starts an empty cluster for the standby region."""
+        self._lock()
+        state = process.state(self.folders.world)
+        known = facts.read(self.folders.facts) if process.ready(self.folders.world) else None
+        if self._lost():
+            return
+        if known is None or known.standby in ("", known.region):
+            raise RehearsalError(f"to lose its region, {self.folders.environment} needs slipway_backups.standby.region, and a rehearsal that has run site.yml")
+        self.say(f"Destroying {known.region}.")
+        _limit(state["url"], None)
+        loss.destroy(account.clients(state["url"], Path(state["credentials_file"]).read_text(), known.region))
+        self._machine("machine_absent.yml", Path("localhost,"), rehearsal_keeps_registry=True)
+        files.write(self.folders.lost, known.region)
+
+    def _lost(self) -> str:
+        return self.folders.lost.read_text() if self.folders.lost.exists() else ""
 
     def have(self) -> None:
         """Start the stand-ins for AWS, and create the prerequisites of the account."""
@@ -128,7 +151,7 @@ class Rehearsal:
 
     def _machine(self, name: str, inventory: Path, **given: Any) -> None:
         self.folders.around.mkdir(parents=True, exist_ok=True, mode=0o700)
-        given |= {"rehearsal_name": self.folders.name, "rehearsal_around": str(self.folders.around)}
+        given |= {"rehearsal_name": self.folders.name, "rehearsal_around": str(self.folders.around), "rehearsal_lost": self._lost()}
         local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
         argv = [f"--inventory={inventory}", "--extra-vars", json.dumps({**given, **local}), str(HERE / name)]
         environment = {name: value for name, value in os.environ.items() if not name.startswith("AWS_")}
@@ -145,7 +168,8 @@ class Rehearsal:
     def _play(self, wanted: Wanted, environment: Mapping[str, str]) -> playbook.Ran:
         """Run the playbook as a user would, but with a separate state folder, so that the real environment's folder stays untouched."""
         ours = {"slipway_state_dir": str(self.folders.state), "eks_api_reachable": not self.outside}
-        ours |= backups.variables(self.folders.around, facts.read(self.folders.facts).region)
+        known = facts.read(self.folders.facts)
+        ours |= backups.variables(self.folders.around, known.region, known.account)
         argv = [f"--inventory={self.folders.inventory}", "--extra-vars", json.dumps(ours)]
         own = {name: value for name, value in os.environ.items() if not name.upper().startswith(_USERS_OWN)}
         return playbook.run(self.folders.checkout, wanted.playbook, [*argv, *wanted.arguments], {**own, **environment}, self.folders.record)

@@ -43,13 +43,13 @@ class Destinations:
     def find(self, host: str, port: int) -> Destination:
         """Return the destination of a host and port. Raises NowhereError."""
         host = host.lower().rstrip(".")
+        place = self.names.place(host)
+        if place:
+            return Destination(place.target(port))
         if hosts.registry_of(host):
             if self.registry is None:
                 raise NowhereError(f"{host}: there is no registry behind the simulated ECR")
             return _ours(host, port, self.registry)
-        place = self.names.place(host)
-        if place:
-            return Destination(place.target(port))
         if host == TRUSTSTORE or (hosts.is_aws(host) and not hosts.is_instance(host)):
             return _ours(host, port, self.simulator)
         if hosts.is_aws(host) or self.names.known(host):

@@ -47,6 +47,7 @@ class PodIdentity:
 
     def _register(self) -> None:
         with self._simulator.lock:
+            self._registered &= self._adopted.held is not None  # the next cluster may be a new one
             if self._registered or self._adopted.held is None:
                 return
         webhook = {

@@ -72,7 +72,8 @@ slipway_backups:
   recipients: [] # fill in: the public keys of at least two people, such as [inventories/keys/ada.age.pub, inventories/keys/bob.age.pub]
   keep: 35d
   objectives: {rpo: 10m, rto: 1h} # the log of RDS is up to 5 minutes behind
-  standby: {region: eu-west-1}
+  standby: {region: eu-west-1} # failover.yml builds prod there
+  registry: {host: "{{ aws_account_id }}.dkr.ecr.eu-west-1.amazonaws.com/backups"} # gets a copy of each released image
 
 # The hosted zone of slipway_domain. The domain's owner has to delegate it once. The load balancer costs about $20 a month.
 ingress_aws: {zone: example.com}

@@ -39,7 +39,7 @@ VARIABLE: dict[str, Any] = {
                 for name, text in (("rpo", "1m"), ("files_rpo", "1h"), ("rto", "15m"), ("drill", "7d"), ("dumps_rpo", "1d"))
             },
         },
-        "standby": {"type": "dict", "options": _texts("region")},
+        "standby": {"type": "dict", "options": _texts("region") | {"zones": {"type": "list", "elements": "str"}}},
         "drill": {"type": "dict", "options": {"skip_start": {"type": "list", "elements": "str"}}},
         "claims": {
             "type": "list",
@@ -148,6 +148,7 @@ class Settings:
     claims: tuple[Claim, ...] = ()
     skip_start: tuple[str, ...] = ()
     registry: Registry | None = None
+    standby_zones: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -191,7 +192,9 @@ def read(value: Any, environment: str, project_dir: Path) -> Settings:
     standby = given["standby"]["region"]
     claims = tuple(_claim(Claim(**each), f"{NAME}.claims[{number}]") for number, each in enumerate(given["claims"]))
     region = standby and _formed(standby, _REGION, f"{NAME}.standby.region")
-    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]), _registry(given, project_dir))
+    form = (f"{region}[a-z]", f"{NAME}.standby.region and a letter, such as eu-west-1a")
+    zones = tuple(_formed(each, form, f"a zone of {NAME}.standby.zones") for each in given["standby"]["zones"])
+    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]), _registry(given, project_dir), zones)
 
 
 def _claim(claim: Claim, where: str) -> Claim:

@@ -156,6 +156,13 @@ class Settings:
         return list(dict.fromkeys(filter(None, (self.postgres_name, f"slipway-{self.slipway_environment}"))))
 
     @property
+    def standby_region(self) -> str:
+        """The region that gets copies of RDS's backups. After a failover, the environment runs in its standby region, and has none."""
+        standby = self.slipway_backups.get("standby")
+        region = str(standby.get("region") or "") if isinstance(standby, Mapping) else ""
+        return "" if region == self.aws_region else region
+
+    @property
     def registry_environment(self) -> str:
         return self.aws_registry_environment or self.slipway_environment
 

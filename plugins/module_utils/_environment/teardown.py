@@ -159,7 +159,7 @@ class Teardown:
 
     def _standby_stays(self) -> Iterator[str]:
         settings = self.environment.settings
-        if settings.postgres_provider == "rds" and (region := (settings.slipway_backups.get("standby") or {}).get("region")):
+        if settings.postgres_provider == "rds" and (region := settings.standby_region):
             yield f"- in {region}: the replicated database backups, for {settings.postgres_backup_days} days, and the key alias/{settings.rds_names[0]}-database"
 
     def _cluster_stays(self) -> Iterator[str]:

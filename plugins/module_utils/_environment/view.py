@@ -40,6 +40,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_charts(environment),
         **_observability(environment),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
+        "standby_region": settings.standby_region,
         "saves_files": _saves_files(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,

@@ -6,6 +6,7 @@ ingress_tls_dir: ""
 ingress_registry: {}
 ingress_route_namespaces: []
 ingress_keep_hostnames: true
+ingress_records: add
 ingress_namespace: ingress
 ingress_http_port: 8080
 ingress_https_port: 8443

@@ -71,6 +71,13 @@ argument_specs:
           Whether the gateway goes on serving a host name that left O(ingress_hostnames), while the running or the previous revision of a release has a route
           for it. Set it to V(false) if no certificate can be issued for that name any more.
         default: true
+      ingress_records:
+        type: str
+        choices: [add, keep, replace]
+        description: >-
+          For V(aws), whether to add the DNS records of the host names, to keep all records as they are, or to also replace those that lead elsewhere.
+          A rebuild sets it, so that the records move last.
+        default: add
       ingress_namespace:
         type: str
         description: Namespace of the gateway. Environments that share a cluster each need their own.

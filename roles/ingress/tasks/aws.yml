@@ -57,4 +57,5 @@
     zone: "{{ ingress_aws.zone | default('') }}"
     zone_id: "{{ ingress_aws.zone_id | default('') }}"
     records: "{{ __ingress_aws_records }}"
-    overwrite: "{{ ingress_aws.overwrite_records | default(false) }}"
+    overwrite: "{{ ingress_records == 'replace' or ingress_aws.overwrite_records | default(false) }}"
+  when: ingress_records != 'keep'

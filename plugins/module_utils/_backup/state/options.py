@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``backup_state``, ``backup_start`` and ``backup_rebuild``."""
+"""Options of ``backup_state``, ``backup_start``, ``backup_region`` and ``backup_rebuild``."""
 
 from __future__ import annotations
 
@@ -24,6 +24,13 @@ BACKUP_START: dict[str, Any] = {
     "snapshot": {"type": "str", "default": ""},
     "whole": {"type": "bool", "default": True},
     "begins": {"type": "bool", "default": False},
+}
+BACKUP_REGION: dict[str, Any] = {
+    **_PLACE,
+    "step": {"type": "str", "default": "check", "choices": ["check", "choose", "plan", "leave", "move"]},
+    "zones": {"type": "list", "elements": "str", "default": []},
+    "registry_provider": {"type": "str", "default": ""},
+    "to": {"type": "str", "default": ""},
 }
 BACKUP_REBUILD: dict[str, Any] = {
     **_PLACE,

@@ -47,10 +47,14 @@ class Place:
                 raise Unreachable(f"{home.kubeconfig} is missing")
             found.client.get(BUILT_IN["", "v1", "Secret"], home.namespace, "slipway")
         except (Unreachable, Denied, InvalidInput) as error:
-            if home.provider == "kind" and not self._has_nodes():
+            if (home.provider == "kind" and not self._has_nodes()) or (home.provider == "eks" and not self._has_addons()):
                 return None
             raise Unreachable(f"the cluster of {home.environment} gives no answer: {error.message}") from None
         return found
+
+    def _has_addons(self) -> bool:
+        """The role ``eks`` ends with an add-on. A cluster without any is still being made, and has no data."""
+        return bool(self.aws.listed("eks", "list_addons", "addons", clusterName=self.home.cluster))
 
     def _has_nodes(self) -> bool:
         podman = shutil.which("podman")

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules ``backup_state``, ``backup_start`` and ``backup_rebuild``."""
+"""The modules ``backup_state``, ``backup_start``, ``backup_region`` and ``backup_rebuild``."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.state import rebuild, save, start
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state import rebuild, region, save, start
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.notes import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
@@ -38,6 +39,19 @@ def backup_state(params: dict[str, Any], check_mode: bool, progress: Progress) -
 def backup_start(params: dict[str, Any], check_mode: bool, progress: Progress) -> start.Result:
     request = start.Request(params["start"] == start.EMPTY, params["whole"], params["begins"], params["snapshot"])
     return start.check(_place(params, progress), request, check_mode)
+
+
+def backup_region(params: dict[str, Any], check_mode: bool, progress: Progress) -> region.Result:
+    place, given = _place(params, progress), Given.of(params["site"]["backups"])
+    if check_mode and params["step"] in ("leave", "move"):
+        return region.Result(True)
+    return {
+        "check": lambda: region.check(given, progress),
+        "choose": lambda: region.choose(given, params["zones"], params["registry_provider"]),
+        "plan": lambda: region.plan(place, params["to"].strip(), params["site"].get("history") or ""),
+        "leave": lambda: region.leave(place),
+        "move": lambda: region.move(place.given, params["zones"], progress),
+    }[params["step"]]()
 
 
 def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress) -> rebuild.Result:

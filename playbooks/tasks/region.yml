@@ -1,0 +1,5 @@
+---
+- name: Check that no failover has left this region
+  slipway.platform.backup_region:
+    site: "{{ lookup('slipway.platform.site') }}"
+    home: "{{ slipway.home }}"
