@@ -280,7 +280,7 @@ suites:
     cleanup: scripts/rehearse prod --down
     roles: [eks]
     packages: [_aws, _dumps]
-    paths: [inventories/iam, inventories/prod, simulator, tests/rehearsal]
+    paths: [inventories/iam, inventories/prod, playbooks/failover.yml, simulator, tests/rehearsal]
     cost: 450
   registries:
     command: python tests/integration/promotion/check.py
