@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import No
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import diagnose, report, writable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.pods import pod_findings, unschedulable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.ready import Verdict, verdict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.scene import Scene
@@ -71,6 +71,27 @@ def until_ready(client: Client, targets: Iterable[Target], selector: str, progre
             line, spoken = text, answered
             progress(Passing(text))
     return list(latest.values())
+
+
+def ready_within(client: Client, seconds: float, objects: Iterable[Object], selector: str, progress: Callable[[str], None]) -> list[Object]:
+    """Run ``until_ready`` for live objects of built-in kinds, with a client that has no deadline of its own."""
+    kinds = ((BUILT_IN[(*split_api_version(each["apiVersion"]), each["kind"])], each) for each in objects)
+    targets = [Target(Key(kind.group, kind.kind, each["metadata"]["namespace"], each["metadata"]["name"]), kind, each) for kind, each in kinds]
+    client.until = client.clock() + seconds
+    try:
+        return [target.live for target in until_ready(client, targets, selector, progress)]
+    finally:
+        client.until = None
+
+
+def gone_within(client: Client, seconds: float, kind: Kind, namespace: str | None, name: str) -> bool:
+    """Wait for the end of an object that was deleted. Return whether it came in time."""
+    deadline = client.clock() + seconds
+    while client.get(kind, namespace, name):
+        if client.clock() > deadline:
+            return False
+        client.sleep(0.2)
+    return True
 
 
 def until_bound(client: Client, namespace: str, name: str) -> None:

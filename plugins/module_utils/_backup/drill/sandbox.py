@@ -19,9 +19,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._command import a
 from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NOT_YET, Busy, Conflict, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import NAMESPACE
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.wait import Target, until_ready
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.wait import ready_within
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import MANAGED_BY
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.store import RESTRICTED
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
@@ -52,12 +52,7 @@ class Sandbox:
 
     def run(self, pods: Sequence[Object], seconds: float) -> list[Object]:
         """Start pods of ``twins``, and return them when they are ready. Raise ``NotReady`` with the cause."""
-        targets = [Target(Key("", "Pod", self.namespace, live["metadata"]["name"]), POD, live) for live in self.client.map(self.put, pods)]
-        self.client.until = self.client.clock() + seconds
-        try:
-            return [target.live for target in until_ready(self.client, targets, TWIN, self.progress)]
-        finally:
-            self.client.until = None
+        return ready_within(self.client, seconds, self.client.map(self.put, pods), TWIN, self.progress)
 
 
 def policy() -> Object:

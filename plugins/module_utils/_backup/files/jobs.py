@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Bu
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import Pod
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing
@@ -128,15 +128,7 @@ class Jobs:
             self.client.sleep(0.5)
 
     def until_ready(self, item: Object) -> None:
-        kind, metadata = self.client.kind(item["apiVersion"], item["kind"]), item["metadata"]
-        assert kind
-        self.client.until = self.client.clock() + (manifests.SECONDS if kind == JOB else _GONE_SECONDS)
-        try:
-            wait.until_ready(
-                self.client, [wait.Target(Key(kind.group, kind.kind, metadata["namespace"], metadata["name"]), kind, item)], "", self.site.progress
-            )
-        finally:
-            self.client.until = None
+        wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.site.progress)
 
     def _restic(self, part: Part) -> Restic:
         return Restic.of(self.site.store, repository(part), self.site.progress)

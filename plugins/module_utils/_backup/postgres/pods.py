@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clock import utc
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._local_ca import issue
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
@@ -111,11 +111,8 @@ def remove(client: Client, namespace: str, label: str, patient: bool = True) -> 
 
 
 def gone(client: Client, kind: Kind, namespace: str, name: str) -> None:
-    deadline = client.clock() + _START_SECONDS
-    while client.get(kind, namespace, name):
-        if client.clock() > deadline:
-            raise NotReady(f"{kind.kind} {namespace}/{name} is still being deleted after {_START_SECONDS} s; check its node, and run this again")
-        client.sleep(0.2)
+    if not wait.gone_within(client, _START_SECONDS, kind, namespace, name):
+        raise NotReady(f"{kind.kind} {namespace}/{name} is still being deleted after {_START_SECONDS} s; check its node, and run this again")
 
 
 @dataclass(frozen=True)
@@ -156,16 +153,11 @@ class Pods:
         *needed, pod = objects(wish, self.namespace, self.access, pull_secret)
         self.client.map(lambda each: self.client.apply(_POLICY if each["kind"] == _POLICY.kind else _SECRET, each, force=True), needed)
         live = self.client.create(POD, pod)
-        self.client.until = self.client.clock() + _START_SECONDS
         try:
-            wait.until_ready(
-                self.client, [wait.Target(Key("", POD.kind, self.namespace, name_of(wish.label)), POD, live)], f"{COPY}={wish.label}", self.progress
-            )
+            wait.ready_within(self.client, _START_SECONDS, [live], f"{COPY}={wish.label}", self.progress)
         except NotReady:
             if not _ending(self.client.get(POD, self.namespace, name_of(wish.label))):  # otherwise its log tells more
                 raise
-        finally:
-            self.client.until = None
 
     def _outcome(self, name: str, plan: catalog.Plan) -> str:
         started = self.client.clock()

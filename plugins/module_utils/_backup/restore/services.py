@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._door.labels impo
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
 
 _DEPLOYMENT, _CRON_JOB, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["", "v1", "Pod"]
@@ -56,12 +56,7 @@ class Services:
     def wait(self, workloads: Collection[str]) -> None:
         """Raise ``NotReady`` with the cause if a workload does not start."""
         found = [each for each in self.client.find(_DEPLOYMENT, self.namespace, _OURS) if f"Deployment/{_name(each)}" in workloads]
-        targets = [wait.Target(Key(_DEPLOYMENT.group, _DEPLOYMENT.kind, self.namespace, _name(each)), _DEPLOYMENT, each) for each in found]
-        self.client.until = self.client.clock() + _SECONDS
-        try:
-            wait.until_ready(self.client, targets, _OURS, self.progress)
-        finally:
-            self.client.until = None
+        wait.ready_within(self.client, _SECONDS, found, _OURS, self.progress)
 
     def _of(self, names: Collection[str], kind: Kind, fields: str = "") -> list[Object]:
         return [each for name in names for each in self.client.find(kind, self.namespace, f"{_OURS},{NAME}={name}", fields)]

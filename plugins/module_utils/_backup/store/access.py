@@ -240,8 +240,5 @@ def _is_spent(client: Client, live: Object) -> bool:
 def _remove(client: Client, live: Object) -> None:
     where = BUILT_IN["", "v1", live["kind"]], live["metadata"].get("namespace"), live["metadata"]["name"]
     client.delete(*where)
-    deadline = client.clock() + 60
-    while client.get(*where):
-        if client.clock() > deadline:
-            raise NotReady(f"{live['kind']} {where[2]} leads to the backup store and is being deleted, but a pod uses it: delete that pod, and run this again")
-        client.sleep(0.2)
+    if not wait.gone_within(client, 60, *where):
+        raise NotReady(f"{live['kind']} {where[2]} leads to the backup store and is being deleted, but a pod uses it: delete that pod, and run this again")
