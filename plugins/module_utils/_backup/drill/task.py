@@ -103,7 +103,7 @@ def _look(client: Client, site: Site, params: Mapping[str, Any], outcome: Outcom
     if site.store:
         with outcome.checking("secrets", ENVIRONMENT):
             with outcome.recovering():
-                secrets = saved.newest(site.store, site.progress)[0].mounted()
+                secrets = saved.newest(site.store).mounted()
             missing = services.unsaved(client, site.params["services_namespace"], secrets)
             outcome.note(ENVIRONMENT, "secrets", [f"the store lacks today's value of the secret {_named(missing)}: run backup.yml"] if missing else [])
     # A run declares its claims and saves its secrets at its end.

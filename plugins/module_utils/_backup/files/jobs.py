@@ -93,7 +93,7 @@ class Jobs:
         return str(said or f"kubectl describe job --namespace={part.namespace} {job['name']} tells why")
 
     def fetch(self, part: Part, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
-        """Restore a point, compare it with the hashes from its source, and run ``source.after``. Return ``items``, the fingerprint, and ``damage``."""
+        """Restore a point, and compare it with the hashes from its source. Return ``items``, the fingerprint, and ``damage``."""
         granted = access.grant(self.site.store, namespace or part.namespace, repository(part), read_only=True)
         return self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "restore", "point": point.id}, granted))
 
@@ -131,7 +131,7 @@ class Jobs:
         wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.site.progress)
 
     def _restic(self, part: Part) -> Restic:
-        return Restic.of(self.site.store, repository(part), self.site.progress)
+        return Restic(self.site.store, repository(part))
 
     def _work_to_save(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
         keep = self.site.store.given.settings.keep.total_seconds()

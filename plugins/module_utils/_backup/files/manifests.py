@@ -37,7 +37,7 @@ _MINUTES = (1440, 720, 480, 360, 240, 180, 120, 60, 30, 20, 15, 10, 5, 3, 2, 1)
 class Source:
     """The data of a part, as a pod sees it.
 
-    ``task``: fields of ``pod.steps.Task``. ``identity``: user and groups; empty on OpenShift. ``before``, ``after``: containers around ours, which share
+    ``task``: fields of ``pod.steps.Task``. ``identity``: user and groups; empty on OpenShift. ``before``: containers that start before ours, and share
     ``SCRATCH``; if one fails, the Job fails. ``mounts``: of our container. ``beside``: workloads on whose node the pod must run.
     ``server``: labels and port of pods in this namespace that must admit the pod.
     """
@@ -47,7 +47,6 @@ class Source:
     volumes: Sequence[Object] = ()
     mounts: Sequence[Object] = ()
     before: Sequence[Object] = ()
-    after: Sequence[Object] = ()
     egress: Sequence[Object] = ()
     beside: Sequence[User] = ()
     server: tuple[Mapping[str, str], int] | None = None
@@ -133,10 +132,9 @@ def _program() -> dict[str, Path]:
 
 
 def _job(work: Work) -> Object:
-    source, ours = work.source, _container(work)
+    source = work.source
     labels, affinity = _placed(work)
     items = [{"key": key, "path": f"{_PACKAGE.replace('.', '/')}/{file.relative_to(_CORE)}"} for key, file in _program().items()]
-    *first, last = [*source.before, ours, *source.after]
     pod = {
         "restartPolicy": "Never",
         "automountServiceAccountToken": False,
@@ -146,8 +144,8 @@ def _job(work: Work) -> Object:
         "securityContext": {**source.identity, "runAsNonRoot": source.identity.get("runAsUser") != 0, "seccompProfile": {"type": "RuntimeDefault"}},
         "affinity": affinity,
         "tolerations": [each for user in source.beside for each in user.pod.get("tolerations") or ()],
-        "initContainers": [{"securityContext": CLOSED} | each for each in first],
-        "containers": [{"securityContext": CLOSED} | last],
+        "initContainers": [{"securityContext": CLOSED} | each for each in source.before],
+        "containers": [_container(work)],
         "volumes": [{"name": "program", "configMap": {"name": work.name, "items": items}}, {"name": SCRATCH["name"], "emptyDir": {}}, *source.volumes],
     }
     pod = work.access.attach(pod, [CONTAINER]) if work.access else pod

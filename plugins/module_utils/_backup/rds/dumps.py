@@ -107,7 +107,7 @@ class Dump:
     """A dump in the store, read by restic on this machine."""
 
     def __init__(self, site: Site, part: Part, point: Point) -> None:
-        self._restic, self._database = Restic.of(site.store, jobs.repository(part), site.progress), part.database
+        self._restic, self._database = Restic(site.store, jobs.repository(part)), part.database
         data = next((each.data for each in points.among(self._restic.snapshots()) if each.record == point.id), None)
         if data is None:
             raise NotFound(f"the store no longer has this dump of {part.database}: choose another point")

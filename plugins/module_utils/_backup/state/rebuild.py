@@ -58,7 +58,7 @@ def plan(place: Place, to: str, name: str) -> Result:
     if begun and not lost and (asked == begun.asked or not any(asked.values())):
         place.progress(f"A rebuild from the history {begun.history} has not ended; this run finishes it")
         return Result(False, asdict(begun), f"finish the rebuild of {place.home.environment}")
-    saved = cache(lambda each: Saved(store.at(each), place.progress))
+    saved = cache(lambda each: Saved(store.at(each)))
     empty = begun.fresh if begun and noted.unfinished else losses.is_empty(place, noted)
     if not empty and not store.history and not noted.unfinished:
         raise Conflict(
@@ -125,7 +125,7 @@ class Rebuild:
 
     @cached_property
     def _saved(self) -> Saved:
-        return Saved(self._store, self.place.progress)
+        return Saved(self._store)
 
     @cached_property
     def _state(self) -> State:

@@ -75,7 +75,7 @@ def save(place: Place, request: Request, check_mode: bool, with_parts: str = "")
 
 
 def _save_state(place: Place, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:
-    saved, state = Saved(store, place.progress), live.read_state(place, cluster, request.key_files)
+    saved, state = Saved(store), live.read_state(place, cluster, request.key_files)
     state, warnings = _with_absent_keys(state, saved, request.key_files)
     folder = place.site(None).results.get("registry", {}).get("data_dir")
     with Ticker(place.progress).during("Saving secrets, records and images"):

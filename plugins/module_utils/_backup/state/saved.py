@@ -18,7 +18,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.state.con
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 REPOSITORY = "state"
 STATE, IMAGES = "state", "images"
@@ -39,12 +38,8 @@ class Snapshot:
 class Saved:
     """The repository of one history."""
 
-    def __init__(self, store: Store, progress: Progress) -> None:
-        self._store, self._progress = store, progress
-
-    @cached_property
-    def _restic(self) -> Restic:
-        return Restic.of(self._store, REPOSITORY, self._progress)
+    def __init__(self, store: Store) -> None:
+        self._restic = Restic(store, REPOSITORY)
 
     @cached_property
     def _snapshots(self) -> list[Snapshot]:
@@ -126,9 +121,9 @@ def holding(snapshots: Sequence[Snapshot], wanted: moments.Wanted) -> Snapshot |
     return next((each for each in reversed(snapshots) if wanted in (moments.LATEST, each.point)), None)
 
 
-def newest(store: Store, progress: Progress) -> tuple[State, datetime]:
-    """Return the newest state in the store's history, and its time. This only reads."""
-    saved = Saved(store, progress)
+def newest(store: Store) -> State:
+    """Return the newest state in the store's history. This only reads."""
+    saved = Saved(store)
     for last in saved.snapshots()[-1:]:
-        return saved.load(last.id), last.at
+        return saved.load(last.id)
     raise NotFound("the store has no secrets and records of this history: save them with backup.yml")

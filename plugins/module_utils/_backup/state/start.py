@@ -128,7 +128,7 @@ def _newest(place: Place) -> tuple[str, list[str], str]:
         return "", [], ""
     names, listed = [each.history for each in filled], f"the backups {', '.join(filled[0].repositories())}"
     try:
-        saved = Saved(stores.opened(given, place.progress).at(names[0]), place.progress)
+        saved = Saved(stores.opened(given, place.progress).at(names[0]))
     except Denied:
         return listed, names, "FILE"
     for last in saved.snapshots()[-1:]:

@@ -173,13 +173,6 @@ def grant(store: Store, namespace: str, repository: str, program: str = "restic"
     return replace(wish.access, changed=changed or any(changes))
 
 
-def revoke(store: Store, namespace: str) -> None:
-    """Remove the volumes that outlive a deleted namespace. The store's data stays."""
-    if client := cluster(store.given):
-        for volume in client.find(_VOLUME, labels=f"{LABEL},{FOR_NAMESPACE}={namespace}"):
-            client.delete(_VOLUME, None, volume["metadata"]["name"])
-
-
 def authority(bucket: Bucket) -> str:
     """Return the certificates of ``ca_file``. Raise ``InvalidInput`` if there are none, or a private key is among them."""
     assert bucket.ca_file
@@ -197,7 +190,7 @@ def _prepare(wish: Grant) -> bool:
     store, path = wish.store, wish.store.path(wish.repository)
     if wish.read_only and not store.place.names(path):
         raise NotFound(f"the backup store {store.location} has no repository {wish.repository} in the history {store.history}")
-    created = wish.program == "restic" and not wish.read_only and Restic.of(store, wish.repository, store.progress).ensure()
+    created = wish.program == "restic" and not wish.read_only and Restic(store, wish.repository).ensure()
     if not isinstance(store.place, places.InFolder):
         return created
     folder.share(store.place, path)

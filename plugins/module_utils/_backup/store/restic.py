@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -17,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.store.sto
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, CommandFailed, Conflict, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
 
 _ABSENT, _LOCKED, _WRONG_PASSWORD = 10, 11, 12  # https://restic.readthedocs.io/en/stable/075_scripting.html#exit-codes
@@ -27,16 +26,11 @@ _ABSENT, _LOCKED, _WRONG_PASSWORD = 10, 11, 12  # https://restic.readthedocs.io/
 class Restic:
     store: Store
     repository: str
-    progress: Progress
-
-    @classmethod
-    def of(cls, store: Store, repository: str, progress: Progress) -> Restic:
-        return cls(store, repository, progress)
 
     @property
     def argv(self) -> list[str]:
         """The command without its verb. A cache would hide files that the store has lost."""
-        return [str(fetch.pinned_or_installed("restic", _artifacts.cache_dir(), Ticker(self.progress))), "--no-cache"]
+        return [str(fetch.pinned_or_installed("restic", _artifacts.cache_dir(), Ticker(self.store.progress))), "--no-cache"]
 
     @property
     def env(self) -> dict[str, str]:
@@ -72,23 +66,15 @@ class Restic:
             folder.share(place, path)
         return absent
 
-    def run(
-        self,
-        *args: str,
-        stdin: bytes | None = None,
-        cwd: Path | None = None,
-        deadline: float = 3600,
-        check: bool = True,
-        on_line: Callable[[str], None] | None = None,
-    ) -> _command.Completed:
-        done = _command.run([*self.argv, *args], deadline=deadline, stdin=stdin, env=self.env, cwd=cwd, on_line=on_line, check=False)
-        if check and done.status:
+    def run(self, *args: str, stdin: bytes | None = None, cwd: Path | None = None, deadline: float = 3600) -> _command.Completed:
+        done = _command.run([*self.argv, *args], deadline=deadline, stdin=stdin, env=self.env, cwd=cwd, check=False)
+        if done.status:
             raise self.error(done.status, done.stderr)
         return done
 
-    def snapshots(self, *args: str) -> list[dict[str, Any]]:
-        """Return the snapshots that fit restic's filters. restic leaves out a damaged one and succeeds, so any complaint is an error here."""
-        done = self.run("snapshots", "--json", "--no-lock", *args, deadline=600)
+    def snapshots(self) -> list[dict[str, Any]]:
+        """Return all snapshots. restic leaves out a damaged one and succeeds, so any complaint is an error here."""
+        done = self.run("snapshots", "--json", "--no-lock", deadline=600)
         if re.search(r"Ignoring|failed to load|could not load", done.stderr):
             raise self.error(1, done.stderr)
         return list(read_json(done.stdout, "the output of restic snapshots") or ())

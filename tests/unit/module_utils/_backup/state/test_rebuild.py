@@ -143,7 +143,7 @@ def test_no_empty_start_in_silence_and_the_old_state_returns_after_one(shop: Sho
     shop.run("backup_rebuild", step="records", plan=plan)
     assert shop.seen() == before
     assert (shop.folder / "state/ledger.jsonl").read_text() == "record\n"
-    assert saved.newest(shop.open_store(), print)[0].mounted()["shop", "shop-db"] == {"password": b"second-password"}, "the replaced secrets stay"
+    assert saved.newest(shop.open_store()).mounted()["shop", "shop-db"] == {"password": b"second-password"}, "the replaced secrets stay"
     assert {path: path.read_bytes() for path in files} == files, "the old history is only read"
 
 

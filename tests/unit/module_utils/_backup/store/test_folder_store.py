@@ -181,7 +181,7 @@ def test_a_pod_gets_only_its_own_repository(site: Site) -> None:
 
 def test_a_half_made_repository_is_made_again_but_a_damaged_one_is_not(site: Site) -> None:
     site.ensure()
-    restic = Restic.of(site.opened(), "state", quiet)
+    restic = Restic(site.opened(), "state")
     path = root(site) / restic.store.path("state")
     (path / "keys").mkdir(parents=True)
     (path / "keys" / ("a" * 64)).write_text("{}")
