@@ -23,7 +23,7 @@ KINDS = {
     "postgres": "postgres.kind:Postgres",
     "rds": "rds.kind:Rds",
     "volume": "files.kinds:Volume",
-    "bucket": "files.kinds:Bucket",
+    "bucket": "files.kinds:Served",
     "mysql": "files.kinds:Mysql",
     "redis": "files.kinds:Redis",
 }
@@ -207,6 +207,11 @@ def by_kind(parts: Iterable[Part], site: Site) -> list[tuple[Kind, list[Part]]]:
     """Group the parts that are saved, in the order of ``KINDS``."""
     saved = [part for part in parts if not part.dispensable]
     return [(kind_of(name, site), same) for name in KINDS if (same := [part for part in saved if part.kind == name])]
+
+
+def kept_of(parts: Iterable[Part], site: Site) -> dict[str, Kept]:
+    """Ask the store about each part that is saved, by its name."""
+    return {part.name: kept for kind, same in by_kind(parts, site) for part, kept in zip(same, kind.kept(same), strict=True)}
 
 
 def differences(one: Fingerprint, other: Fingerprint) -> dict[str, tuple[Item | None, Item | None]]:

@@ -10,9 +10,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.clone.pla
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Site
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.databases import Databases, name_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.server import SECONDS
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._dumps import dump
-from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._postgres import connection
 
 
@@ -39,4 +37,4 @@ def _server(site: Site) -> Databases:
     administrator = given.get("administrator") and {"port": connection.ADMINISTRATOR["port"]["default"], **given["administrator"]}
     _, psql = connection.reach(connection.way({**site.params, **given, "administrator": administrator}), dry_run=False)
     assert psql
-    return Databases(replace(psql, seconds=SECONDS), Programs.in_pod(Kubectl.find(site.kubeconfig, psql.pod.namespace, site.progress), psql.pod))
+    return Databases.in_pod(replace(psql, seconds=SECONDS), site.progress)

@@ -23,8 +23,7 @@ _CARRY = ("python3", "-B", "-m", program.__name__)
 
 def carry(origin: Site, site: Site, step: Step, label: str) -> None:
     (theirs, _), (ours, live) = _opened(origin, step.source), _opened(site, step.part)
-    claim = exchange.copy_claim(step.part, label, step.part.namespace, claims.shape(live)["spec"])
-    ours.jobs.client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {exchange.UNFINISHED: "true"}}})
+    exchange.begin_copy(ours.jobs.client, step.part, label, step.part.namespace, claims.shape(live)["spec"])
     with ours.jobs.holding(step.part, ours.on_copy(step.part, label, step.part.namespace, {}), label) as target:
         with (
             theirs.jobs.holding(step.source, theirs.source(step.source), f"for{label}") as source,
@@ -33,7 +32,7 @@ def carry(origin: Site, site: Site, step: Step, label: str) -> None:
             _feed(target, f"writing the copy of {step.part.name}", "receive", iter(partial(stream.read, MIB), b""))
         if step.mask:
             _feed(target, f"the mask of {step.part.name}", "mask", [step.mask.encode()])
-    ours.jobs.client.merge(CLAIM, step.part.namespace, claim["metadata"]["name"], {"metadata": {"annotations": {exchange.UNFINISHED: None}}})
+    exchange.end_copy(ours.jobs.client, step.part, label, step.part.namespace, {})
 
 
 def _opened(site: Site, part: Part) -> tuple[Volume, Object]:

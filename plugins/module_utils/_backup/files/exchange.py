@@ -9,6 +9,7 @@ The name of a claim can't change, but a volume can be reserved for another claim
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 
@@ -23,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.client impor
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 
-UNFINISHED = "slipway.platform/unfinished"
+_UNFINISHED = "slipway.platform/unfinished"
 """Annotation of a copy until it is restored and compared."""
 SWAPPED = "slipway.platform/swapped"
 _PLAN, _VOLUME = (BUILT_IN["", "v1", kind] for kind in ("ConfigMap", "PersistentVolume"))
@@ -47,7 +48,17 @@ def name_of(part: Part, label: str) -> str:
     return f"{part.name}-{label}"
 
 
-def copy_claim(part: Part, label: str, namespace: str, spec: Object) -> Object:
+def begin_copy(client: Client, part: Part, label: str, namespace: str, spec: Object) -> None:
+    """Create the claim of a copy. No swap takes it before ``end_copy``."""
+    claim = _copy_claim(part, label, namespace, spec)
+    client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {_UNFINISHED: "true"}}})
+
+
+def end_copy(client: Client, part: Part, label: str, namespace: str, annotations: Mapping[str, str]) -> Object:
+    return client.merge(CLAIM, namespace, name_of(part, label), {"metadata": {"annotations": {_UNFINISHED: None, **annotations}}})
+
+
+def _copy_claim(part: Part, label: str, namespace: str, spec: Object) -> Object:
     metadata = {"name": name_of(part, label), "namespace": namespace, "labels": {PART: short(part.name, 63), COPY: label}}
     return {"apiVersion": "v1", "kind": CLAIM.kind, "metadata": metadata, "spec": spec}
 
@@ -76,7 +87,7 @@ def swap(jobs: Jobs, part: Part, label: str, keep_as: str, saved: Object | None)
 
 def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
     label = copy["metadata"]["name"].removeprefix(name_of(part, ""))
-    if UNFINISHED in (copy["metadata"].get("annotations") or {}) or not copy["spec"].get("volumeName") or copy["metadata"].get("deletionTimestamp"):
+    if _UNFINISHED in (copy["metadata"].get("annotations") or {}) or not copy["spec"].get("volumeName") or copy["metadata"].get("deletionTimestamp"):
         raise Conflict(f"the copy {label} of {part.name} is incomplete: restore it again")
     if client.get(CLAIM, part.namespace, name_of(part, keep_as)):
         raise Conflict(f"{part.name} has a copy {keep_as} already, so its live data can't be kept under that name: delete the copy first")
@@ -88,7 +99,7 @@ def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as
     metadata |= {key: live["metadata"][key] for key in ("managedFields", "ownerReferences") if key in live["metadata"]} if live else {"managedFields": _OURS}
     coming = [claims.shape(copy) | {"metadata": metadata, "spec": _bound(copy)}]
     if live and live["spec"].get("volumeName") and client.get(_VOLUME, None, live["spec"]["volumeName"]):
-        coming.append(copy_claim(part, keep_as, part.namespace, _bound(live)))
+        coming.append(_copy_claim(part, keep_as, part.namespace, _bound(live)))
     volumes = [_volume(client, each) for each in coming]
     leaving = {each["metadata"]["name"]: each["metadata"]["uid"] for each in (copy, live) if each}
     return Plan(label, keep_as, leaving, coming, {each["metadata"]["name"]: each["spec"]["persistentVolumeReclaimPolicy"] for each in volumes})

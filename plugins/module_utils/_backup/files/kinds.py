@@ -135,14 +135,12 @@ class Volume:
         if not live and spec.get("storageClassName") and not client.get(_CLASS, None, spec["storageClassName"]):
             self.site.progress(f"this cluster has no StorageClass {spec.pop('storageClassName')}, so {part.name} gets the default one")
         self.discard(part, Copy(label, elsewhere))
-        claim = exchange.copy_claim(part, label, namespace, spec)
-        client.create(CLAIM, claim | {"metadata": claim["metadata"] | {"annotations": {exchange.UNFINISHED: "true"}}})
+        exchange.begin_copy(client, part, label, namespace, spec)
         found = self.jobs.fetch(part, self.on_copy(part, label, namespace, saved["identity"]), point, label, namespace)
         if record["moving"]:
             self.site.progress(f"{part.name}: {record['moving']} files changed while they were saved; they are restored, but not compared")
         restored = {"at": point.at.isoformat(), **saved, **(found if len(json.dumps(found)) < _ANNOTATION else {"damage": found["damage"]})}
-        notes = {exchange.UNFINISHED: None, _RESTORED: json.dumps(restored)}
-        return _copy(client.merge(CLAIM, namespace, claim["metadata"]["name"], {"metadata": {"annotations": notes}}), elsewhere)
+        return _copy(exchange.end_copy(client, part, label, namespace, {_RESTORED: json.dumps(restored)}), elsewhere)
 
     def on_copy(self, part: Part, label: str, namespace: str, saved: Mapping[str, Any]) -> Source:
         identity = self._identity(part, namespace, self._users(part), saved)
@@ -175,8 +173,8 @@ class Volume:
         return found
 
 
-class Bucket(Volume):
-    """The volume of a server of the role s3. Its objects are files, with extended attributes."""
+class Served(Volume):
+    """The volume of a server, which a swap restarts. That of a bucket needs no more: its objects are files, with extended attributes."""
 
     stops_services = False
 
@@ -186,13 +184,13 @@ class Bucket(Volume):
             self.jobs.until_ready(user.workload)
 
 
-class Redis(Bucket):
+class Redis(Served):
     """The append-only files of a Redis that keeps data."""
 
     method = "redis"
 
 
-class Mysql(Bucket):
+class Mysql(Served):
     """A dump of a MariaDB server. For a copy, the server's own container runs beside ours, on the copy's claim."""
 
     method = "mysql"

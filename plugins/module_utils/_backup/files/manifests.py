@@ -14,8 +14,9 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.claims import PART, User
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import Access
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import DNS, Access
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._score.pod import SECURITY
 
 CONTAINER = "backup"
 RUN = "app.kubernetes.io/instance"
@@ -23,9 +24,6 @@ SECONDS = 12 * 3600
 """The longest time of a Job. restic continues with what an interrupted one has sent."""
 SHIPPED = ("_clock.py", "_command.py", "_errors.py", "_limits.py", "_terminal.py", "_backup/files/pod/*.py")
 SCRATCH = {"name": "scratch", "mountPath": "/scratch"}
-CLOSED = {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}}
-DNS = {"ports": [{"port": port, "protocol": protocol} for port in (53, 5353) for protocol in ("UDP", "TCP")]}
-
 _CORE = Path(__file__).parents[2]
 _PACKAGE = __name__.rsplit(".", 3)[0]
 _SAVES = "slipway.platform/saves"
@@ -79,6 +77,11 @@ def short(name: str, most: int) -> str:
     if len(name) <= most and "." not in name:
         return name
     return f"{name.replace('.', '-')[: most - 9].rstrip('-')}-{hashlib.sha256(name.encode()).hexdigest()[:8]}"
+
+
+def environment(values: Mapping[str, str]) -> list[Object]:
+    """Return ``env`` of a container. Kubernetes would read $(NAME) as a variable."""
+    return [{"name": name, "value": value.replace("$", "$$")} for name, value in values.items()]
 
 
 def saving(part: str) -> dict[str, str]:
@@ -144,7 +147,7 @@ def _job(work: Work) -> Object:
         "securityContext": {**source.identity, "runAsNonRoot": source.identity.get("runAsUser") != 0, "seccompProfile": {"type": "RuntimeDefault"}},
         "affinity": affinity,
         "tolerations": [each for user in source.beside for each in user.pod.get("tolerations") or ()],
-        "initContainers": [{"securityContext": CLOSED} | each for each in source.before],
+        "initContainers": [{"securityContext": SECURITY} | each for each in source.before],
         "containers": [_container(work)],
         "volumes": [{"name": "program", "configMap": {"name": work.name, "items": items}}, {"name": SCRATCH["name"], "emptyDir": {}}, *source.volumes],
     }
@@ -160,10 +163,9 @@ def _container(work: Work) -> Object:
         "name": CONTAINER,
         "image": work.image,
         "command": ["python3", "-B", "-m", f"{__package__}.pod.main"],
-        # Kubernetes would read $(NAME) as a variable.
-        "env": [{"name": name, "value": value.replace("$", "$$")} for name, value in (env | {"RESTIC_CACHE_DIR": f"{folder}/cache"}).items()],
+        "env": environment(env | {"RESTIC_CACHE_DIR": f"{folder}/cache"}),
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi"}, "limits": {"memory": "1Gi"}},
-        "securityContext": CLOSED | (_OF_ROOT if work.source.identity.get("runAsUser") == 0 else {}),
+        "securityContext": SECURITY | (_OF_ROOT if work.source.identity.get("runAsUser") == 0 else {}),
         "volumeMounts": [{"name": "program", "mountPath": "/program", "readOnly": True}, SCRATCH, *work.source.mounts],
     }
 

@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._backup.moments import written
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Point, Target
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._limits import MIB, read_json
 
 Run = Callable[..., str]
 """Runs pgBackRest with these arguments, and returns its output."""
@@ -95,6 +95,10 @@ class Plan:
     options: tuple[str, ...]
     last: str = ""
     at: datetime | None = None
+
+    @property
+    def doing(self) -> str:
+        return f"Restoring PostgreSQL {self.major} from the backup {self.backup.label} ({self.backup.size // MIB:,} MiB) and its log"
 
 
 @dataclass(frozen=True)

@@ -11,6 +11,7 @@ from typing import IO
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import LABEL, Copy, Fingerprint, differences
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import fingerprint
+from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._dumps import dump, load, staging
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, NotFound
@@ -19,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._postgres.extensi
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.model import owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import InPod
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.sql import NAME_BYTES, identifier, literal
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 _LONGEST_LABEL = 16
 _OF_A_LOAD = ("load", "old")
@@ -42,6 +44,11 @@ class Databases:
 
     psql: InPod
     programs: Programs
+
+    @classmethod
+    def in_pod(cls, psql: InPod, progress: Progress) -> Databases:
+        """Run pg_dump and pg_restore in the pod of ``psql``."""
+        return cls(psql, Programs.in_pod(Kubectl.find(psql.pod.kubeconfig, psql.pod.namespace, progress), psql.pod))
 
     def names(self) -> list[str]:
         return list(read_json(self.psql("SELECT jsonb_agg(datname ORDER BY datname) FROM pg_database;\n"), "the output of psql"))

@@ -14,8 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.catalog import Catalog
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.databases import Databases, name_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import grant
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
-from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
@@ -126,7 +124,7 @@ class Postgres:
         image = self._result["image"] if str(plan.major) == self._result["engine_version"] else plan.backup.image
         damaged = {_DAMAGED: found.backups[-1].label} if found.backups[-1].damaged else {}
         wish = pods.Wish(label, image, recovery.command(plan, "serve"), size=plan.backup.size, tls=tls, annotations=damaged)
-        with self._ticker.during(f"Restoring PostgreSQL {plan.major} from the backup {plan.backup.label} ({plan.backup.size // MIB:,} MiB) and its log"):
+        with self._ticker.during(plan.doing):
             at = recovery.reached(self._pods(namespace).recover(wish, plan), plan)
         names = self._databases(namespace, pods.name_of(label)).names()
         if lacking := [part.database for part in parts if part.database not in names]:
@@ -170,8 +168,7 @@ class Postgres:
         return InPod(Pod(self._site.kubeconfig, namespace, pod), Login(), self._run, server.SECONDS)
 
     def _databases(self, namespace: str, pod: str) -> Databases:
-        psql = self._psql(namespace, pod)
-        return Databases(psql, Programs.in_pod(Kubectl.find(self._site.kubeconfig, namespace, self._site.progress), psql.pod))
+        return Databases.in_pod(self._psql(namespace, pod), self._site.progress)
 
     @property
     def _beside(self) -> Databases:

@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.client impor
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._local_ca import issue
+from ansible_collections.slipway.platform.plugins.module_utils._score.pod import SECURITY
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 POD = BUILT_IN["", "v1", "Pod"]
@@ -73,7 +74,7 @@ def _spec(wish: Wish) -> Object:
         "command": ["tini", "--", *(word.replace("$", "$$") for word in wish.command)],  # the kubelet expands $(NAME)
         "env": [{"name": "TLS", "value": f"{_TLS}/tls.pem"}] if wish.tls else [],
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi", "ephemeral-storage": str(wish.size)}, "limits": {"memory": "1Gi"}},
-        "securityContext": {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}},
+        "securityContext": SECURITY,
         "volumeMounts": [{"name": name, "mountPath": path} for name, path in mounts.items()],
     }
     user = {"runAsNonRoot": True, "runAsUser": _UID, "runAsGroup": _UID, "fsGroup": _UID, "fsGroupChangePolicy": "OnRootMismatch"}

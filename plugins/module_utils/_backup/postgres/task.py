@@ -19,7 +19,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.client impor
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import plain
-from ansible_collections.slipway.platform.plugins.module_utils._limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._postgres import versions
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
@@ -52,7 +51,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     plan = found.plan(moments.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
     _free_the_claim(client, stateful)
     wish = pods.Wish(_LABEL, image, recovery.command(plan, "install"), volume={"persistentVolumeClaim": {"claimName": server.CLAIM}})
-    with Ticker(progress).during(f"Restoring PostgreSQL {plan.major} from the backup {plan.backup.label} ({plan.backup.size // MIB:,} MiB) and its log"):
+    with Ticker(progress).during(plan.doing):
         outcome = place.recover(wish, plan)
     if outcome != recovery.HAS_DATA:
         _record(client, namespace, str(plan.major))

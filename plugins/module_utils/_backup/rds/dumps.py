@@ -15,12 +15,13 @@ from datetime import UTC, datetime
 from typing import IO, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files import jobs
-from ansible_collections.slipway.platform.plugins.module_utils._backup.files.manifests import DNS, SCRATCH, Source, short
+from ansible_collections.slipway.platform.plugins.module_utils._backup.files.manifests import SCRATCH, Source, environment, short
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.pod import points
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Fingerprint, Part, Point, Site
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.databases import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.rds import mark
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import DNS
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._command import tethered
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound
@@ -64,13 +65,12 @@ def source(part: Part, result: Mapping[str, Any]) -> Source:
     """Describe the container that writes the dump. ``result``: of the role postgres."""
     server = result["psql"]["administrator"]
     login = Login(_login(part), "", server["host"], int(server["port"]), server["ca_file"], part.database)
-    env = [{"name": name, "value": value.replace("$", "$$")} for name, value in variables(login).items()]
     container = {
         "name": "dump",
         "image": result["image"],
         "command": ["sh", "-c", SCRIPT],
         "workingDir": SCRATCH["mountPath"],
-        "env": [*env, {"name": "PGPASSWORD", "valueFrom": {"secretKeyRef": {"name": _secret(part), "key": "password"}}}],
+        "env": [*environment(variables(login)), {"name": "PGPASSWORD", "valueFrom": {"secretKeyRef": {"name": _secret(part), "key": "password"}}}],
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi"}, "limits": {"memory": "1Gi"}},
         "terminationMessagePolicy": "FallbackToLogsOnError",
         "volumeMounts": [SCRATCH, {"name": "authorities", "mountPath": server["ca_file"].rpartition("/")[0], "readOnly": True}],

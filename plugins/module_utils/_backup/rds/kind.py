@@ -18,14 +18,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.options impo
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import backups, settle
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.jobs import Jobs
-from ansible_collections.slipway.platform.plugins.module_utils._backup.files.manifests import DNS
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Fingerprint, Kept, Part, Point, Site, Target, differences
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.databases import Databases, name_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.rds import dumps, indexes, mark, states
 from ansible_collections.slipway.platform.plugins.module_utils._backup.rds.instances import SECONDS, Instance, Instances
 from ansible_collections.slipway.platform.plugins.module_utils._backup.rds.states import MOMENT, SNAPSHOT
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
-from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import DNS
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
@@ -240,7 +238,7 @@ class Rds:
         given, kubeconfig = self._result["psql"], self._site.kubeconfig
         login = connection.administrator({**given["administrator"], "host": host, "secret_arn": secret_arn}, self._aws)
         psql = InPod(Pod(kubeconfig, self._namespace, given["pod"]), login, self._run, 24 * 3600)
-        return Databases(psql, Programs.in_pod(Kubectl.find(kubeconfig, self._namespace, self._site.progress), psql.pod))
+        return Databases.in_pod(psql, self._site.progress)
 
     @cached_property
     def _live(self) -> Databases:

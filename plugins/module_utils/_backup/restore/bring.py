@@ -9,7 +9,18 @@ from dataclasses import asdict, dataclass, replace
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Kept, Kind, Part, Point, Target, by_kind, declared, differences
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import (
+    Copy,
+    Kept,
+    Kind,
+    Part,
+    Point,
+    Target,
+    by_kind,
+    declared,
+    differences,
+    kept_of,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import journal, tell
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import DONE, Swap
@@ -56,7 +67,7 @@ def plan(swaps: Swaps, request: Request, wanted: moments.Wanted) -> Plan:
         if not parts:
             raise InvalidInput(f"{request.to} keeps no old data of {', '.join(part.name for part in saved)}, or its run has not ended; see status.yml")
         return Plan(parts, _action(request, parts, f"the kept copy {request.to}"), {}, [])
-    kept = {part.name: each for kind, same in by_kind(saved, swaps.site) for part, each in zip(same, kind.kept(same), strict=True)}
+    kept = kept_of(saved, swaps.site)
     # The point before a migration leaves out the volumes, which no migration can reach.
     parts = [part for part in saved if any(point.name == wanted for point in kept[part.name].points)] or saved
     targets = {part.name: _target(wanted, kept[part.name], part, len(parts) > 1) for part in parts}

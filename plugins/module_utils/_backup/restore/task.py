@@ -1,15 +1,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The modules backup_save, backup_info, backup_restore, backup_clone and backup_copy."""
+"""The modules backup_save, backup_info, backup_restore and backup_copy."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Part, Point, Site, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Point, Site, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import bring, save, tell
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import Swap
@@ -56,7 +56,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     name = save.point_name(params["point"], site.clock.now())
     parts = [part for part in chosen(declared(site.results), params["service"], params["resource"]) if not part.dispensable]
     # With two points of one name, a restore could take the one that came after the damage.
-    taken = [point for kept in (_kept(site, parts) if params["point"] else {}).values() for point in kept.points if point.name == name]
+    taken = [point for kept in (kept_of(parts, site) if params["point"] else {}).values() for point in kept.points if point.name == name]
     if taken:
         raise InvalidInput(f"{taken[0].part} has a point {name} already, of {tell.when(taken[0].at)}: choose another name")
     if check_mode or not parts:
@@ -80,7 +80,7 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
         site = site_of(params["site"], progress)
         points = save.save(site, parts, f"{prefix}{site.clock.now():%Y%m%d-%H%M%S}", quick=True)
         # An earlier attempt may have left half of its changes.
-        tried = _kept(site, parts) if revisions[-1] is not serving else {}
+        tried = kept_of(parts, site) if revisions[-1] is not serving else {}
     except SlipwayError as error:
         step = "Mend that, or release without a point: add -e unsaved=true"
         raise type(error)(f"nothing was released, because the data can't be saved before its migration: {error.message}\n{step}") from None
@@ -97,7 +97,7 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
 def backup_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Listed:
     site = site_of(params["site"], progress)
     parts = chosen(declared(site.results), params["service"], params["resource"])
-    kept = _kept(site, parts)
+    kept = kept_of(parts, site)
     swaps = [swap for swap in Swaps.of(site).journal.read() if not params["service"] or swap.touches(parts)]
     lines = _shown([*tell.points(parts, kept, whole=bool(params["service"])), *tell.kept_copies(swaps, _commands(site))], progress)
     listed = [{"name": name, "span": [*map(moments.written, each.span or ())], "points": [*map(_plain, each.points)]} for name, each in kept.items()]
@@ -162,10 +162,6 @@ def _swapped(swaps: Swaps, swap: Swap) -> list[str]:
 def _revisions(site: Site) -> list[history.Revision]:
     namespace = site.params["services_namespace"]
     return list(history.read(Swaps.of(site).services.client, namespace, namespace))
-
-
-def _kept(site: Site, parts: Sequence[Part]) -> dict[str, Kept]:
-    return {part.name: kept for kind, same in by_kind(parts, site) for part, kept in zip(same, kind.kept(same), strict=True)}
 
 
 def _commands(site: Site) -> Mapping[str, str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Part, by_kind
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import bring, journal, tell
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.swap import Swaps
@@ -180,7 +180,7 @@ class Rebuild:
     def targets(self, strict: bool) -> dict[str, Any]:
         """Return the state to restore of each part. Without ``strict``, leave out the parts that have no backup at all."""
         site, wanted = self.place.site(self._store), moments.read(self.plan.to, utc_now())
-        found: dict[str, Kept] = {part.name: each for kind, same in by_kind(self._swapped, site) for part, each in zip(same, kind.kept(same), strict=True)}
+        found = kept_of(self._swapped, site)
         unsaved = [name for name, each in found.items() if not each.points and not each.span]
         if unsaved and strict:
             again = self.place.command("restore", **self.plan.asked, start="empty")

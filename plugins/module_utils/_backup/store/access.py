@@ -26,9 +26,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets.store im
 LABEL = "slipway.platform/backup-store"
 """Label of all objects that lead to a store, with its id. Such a claim has no data of its own."""
 FOR_NAMESPACE = "slipway.platform/for-namespace"
+DNS = {"ports": [{"port": port, "protocol": protocol} for port in (53, 5353) for protocol in ("UDP", "TCP")]}
+"""The rule of a NetworkPolicy for names. The DNS pods of OpenShift listen on 5353."""
 _REPOSITORY, _AUTHORITY = "/backups", "/etc/backup-store"
 _VOLUME, _CLAIM = BUILT_IN["", "v1", "PersistentVolume"], BUILT_IN["", "v1", "PersistentVolumeClaim"]
-_DNS = {"ports": [{"port": 53, "protocol": "UDP"}, {"port": 53, "protocol": "TCP"}]}
 
 
 @dataclass(frozen=True)
@@ -90,7 +91,7 @@ class Grant:
             return Access(env, [volume], [{"name": "backup-store", "mountPath": _REPOSITORY} | self._read_only], [folder.GROUP], "", [], self.store.history)
         authority = {"name": "backup-store", "secret": {"secretName": self.name, "items": [{"key": "ca.crt", "path": "ca.crt"}]}}
         mounted = ([authority], [{"name": "backup-store", "mountPath": _AUTHORITY, "readOnly": True}]) if self.bucket.ca_file else ([], [])
-        egress = [_DNS, {"ports": [{"port": urlsplit(self._endpoint).port or 443, "protocol": "TCP"}]}]
+        egress = [DNS, {"ports": [{"port": urlsplit(self._endpoint).port or 443, "protocol": "TCP"}]}]
         if self.bucket.credentials:
             return Access(env, *mounted, [], "", egress, self.store.history)
         return Access(env, *mounted, [], identity.account(self.read_only), [*egress, identity.AGENT], self.store.history)
