@@ -27,8 +27,8 @@ def point_name(given: str, now: datetime) -> str:
     return given or f"manual-{now:%Y%m%d-%H%M%S}"
 
 
-def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False) -> list[Point]:
-    """Save each kind, also if another one fails. Then raise all failures as one error."""
+def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
+    """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet."""
     points: list[Point] = []
     failures: list[tuple[str, SlipwayError]] = []
     for kind, same in by_kind(parts, site):
@@ -39,7 +39,7 @@ def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False) -> l
         except LeaseLost:
             raise
         except SlipwayError as error:
-            if quick and error.facts.get("early"):  # the run that turns backups on sets them up after its release
+            if early and error.facts.get("early"):  # the run that turns backups on sets them up after its release
                 site.progress(f"{names}: no point, because backups begin after this release")
             else:
                 failures.append((names, error))

@@ -78,7 +78,7 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
     prefix = f"migration-after-{serving.number if serving else 0}-"
     try:
         site = site_of(params["site"], progress)
-        points = save.save(site, parts, f"{prefix}{site.clock.now():%Y%m%d-%H%M%S}", quick=True)
+        points = save.save(site, parts, f"{prefix}{site.clock.now():%Y%m%d-%H%M%S}", quick=True, early=True)
         # An earlier attempt may have left half of its changes.
         tried = kept_of(parts, site) if revisions[-1] is not serving else {}
     except SlipwayError as error:

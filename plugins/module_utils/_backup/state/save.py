@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import save as parts
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state import images, live, losses, notes
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.contents import State
@@ -15,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.state.pla
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.saved import Saved
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, found, remembered
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._errors import LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._errors import LeaseLost, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.rejections import images_of
@@ -48,30 +49,42 @@ class Result:
 def save(place: Place, request: Request, check_mode: bool, with_parts: str = "") -> Result:
     """``with_parts``: also save the parts, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
     cluster = place.cluster
-    store = found(place.given, place.progress) if cluster and remembered(place.given).history else None
-    if cluster is None or store is None or not store.history:
+    if cluster is None:
         return Result()
     noted = notes.read(cluster)
+    if not remembered(place.given).history:
+        unsaved = with_parts and not losses.is_empty(place, noted)
+        return Result(warnings=["nothing was saved, because no run of site.yml has turned the backups on"] if unsaved else [])
     if noted.unfinished:
         return Result(warnings=[f"nothing was saved, because a rebuild has not ended; its source, the history {noted.plan and noted.plan.history}, stays"])
-    # Before its roles have run, and after a teardown has begun, an environment has nothing that may take the place of an earlier state.
-    if losses.is_empty(place, noted) and (len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")):
-        return Result()
     now = losses.holders(place, cluster.client)
     lost = losses.lost(noted.holders, now)
     warnings = [f"{', '.join(lost)}: lost, and not saved again; the store keeps the last backup. To bring it back: {place.command('restore')}"] if lost else []
-    if {notes.SECRETS, notes.RELEASES} & set(lost):
+    if {notes.SECRETS, notes.RELEASES} & set(lost):  # before the store is opened: an interrupted teardown has removed its password
         return Result(warnings=warnings)
-    points = []
-    if with_parts and (intact := [part for part in place.parts if now[part.name] and part.name not in lost]):
-        points = [part.name for part in intact]
-        if not check_mode:
-            parts.save(place.site(store), intact, with_parts, quick=True)
+    store = found(place.given, place.progress)
+    if store is None or not store.history:
+        said = f"{place.given.settings.store.location} lacks the history of this cluster: run {place.command('site')}, which begins one"
+        if with_parts:
+            raise NotFound(said)
+        return Result(warnings=[f"nothing was saved, because {said}"])
+    # Before its roles have run, and after a teardown has begun, an environment has nothing that may take the place of an earlier state.
+    if losses.is_empty(place, noted) and (len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")):
+        return Result()
+    intact = [part for part in place.parts if with_parts and now[part.name] and part.name not in lost]
+    points = [part.name for part in intact] if check_mode or not intact else _save_parts(place, cluster, store, intact, with_parts)
     done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
     if not check_mode:
         holders = {name: noted.holders[name] if name in lost else holder for name, holder in now.items() if holder or name in lost}
         notes.write(cluster, replace(noted, history=noted.history if lost else store.history, holders=holders))
     return Result([*points, *done.saved], [*warnings, *done.warnings])
+
+
+def _save_parts(place: Place, cluster: documents.Store, store: Store, intact: Sequence[Part], name: str) -> list[str]:
+    """Return the names of the saved parts. Some can't be saved before the first release, and have no data until then."""
+    namespace = place.home.services_namespace
+    early = not history.current(history.read(cluster.client, namespace, namespace))
+    return [point.part for point in parts.save(place.site(store), intact, name, quick=True, early=early)]
 
 
 def _save_state(place: Place, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state import live, options, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.contents import State, moved
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store import ensure, store
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
@@ -168,9 +168,29 @@ def test_a_lost_volume_stops_the_run_until_a_new_history_is_chosen(shop: Shop) -
 @pytest.mark.slow
 def test_a_teardown_that_cannot_save_says_what_to_do(shop: Shop) -> None:
     shutil.rmtree(shop.open_store().location)
-    with pytest.raises(NotFound, match=r"(?s)nothing was removed.*teardown.yml -e save=false"):
-        shop.run("backup_state", before="teardown")
+    for required in (True, False):
+        with pytest.raises(NotFound, match=r"(?s)nothing was removed.*teardown.yml -e save=false"):
+            shop.run("backup_state", before="teardown", required=required)
     assert "not all are in the backups" in shop.run("backup_state", required=False).warnings[0]
+
+
+@pytest.mark.slow
+def test_a_teardown_leaves_out_no_data_and_can_be_repeated(shop: Shop) -> None:
+    shop.fill("password")
+    shop.run("backup_state")
+    shop.api.objects[CLAIM]["spec"] = {"accessModes": ["ReadWriteOnce"]}
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(access, "grant", lambda *_, **__: None)
+        with pytest.raises(NotFound, match=r"(?s)nothing was removed.*shop-files: not saved: prod has no image with restic"):
+            shop.run("backup_state", before="teardown")
+    opened = shop.open_store()
+    shutil.rmtree(Path(opened.location, "histories"))
+    with pytest.raises(NotFound, match=r"nothing was removed.*lacks the history of this cluster"):
+        shop.run("backup_state", before="teardown")
+    assert "nothing was saved" in shop.run("backup_state").warnings[0]
+    del shop.api.objects["/api/v1/namespaces/shop"]
+    shutil.rmtree(opened.location)
+    assert not shop.run("backup_state", before="teardown").changed, "an interrupted teardown goes on without the store"
 
 
 def test_a_state_keeps_all_bytes_and_follows_its_registry() -> None:
