@@ -44,6 +44,13 @@ def holders(place: Place, client: Client) -> dict[str, str]:
     return found
 
 
+def exists(place: Place, part: Part) -> bool:
+    """Tell whether a part has a holder, which may have outlived all else of its environment."""
+    if part.kind == "rds":
+        return bool(place.rds_name) and has_instance(place)
+    return bool(place.cluster and _holder(place, place.cluster.client, part))
+
+
 def _holder(place: Place, client: Client, part: Part) -> str:
     if part.kind == "rds":  # a restore replaces the instance, and keeps its name
         return _ANY if has_instance(place) else ""

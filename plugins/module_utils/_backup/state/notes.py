@@ -24,7 +24,7 @@ class Plan:
 
     ``parts``: by name. ``server``: those of them that return with their whole server, before it starts. ``recovers``: the role of that server must fill
     its volume, unless that has data. ``over``: the saved secrets and records replace those that exist. ``fresh``: the cluster had no data. ``swap``: the
-    name of the swap for the other parts. ``restored``: all data is back.
+    name of the swap for the other parts. ``keeps``: some of those had data before, which stays as a copy. ``restored``: all data is back.
     """
 
     history: str
@@ -36,6 +36,7 @@ class Plan:
     recovers: bool = False
     over: bool = False
     fresh: bool = False
+    keeps: bool = True
     swap: str = ""
     restored: bool = False
 
@@ -44,7 +45,7 @@ class Plan:
 class Notes:
     """``holders``: by name, the identity of each claim, namespace or server that had data when the state was last saved into ``history``.
 
-    ``emptied``: the data that was lost when its history ``earlier`` ended. ``rebuilt``: the cluster has the data of an earlier history.
+    ``emptied``: the data that was lost when its history ``earlier`` ended. ``rebuilt``: a rebuild has ended, so its repetition takes no earlier history.
     """
 
     history: str = ""

@@ -67,7 +67,7 @@ def plan(place: Place, to: str, name: str) -> Result:
     scene = choose.Scene([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
     source = choose.source(scene, name, wanted)
     if source is None:
-        place.progress("No data is absent. To return the whole environment to a moment, add -e to=...; for one service, also -e service=NAME")
+        place.progress("No data is absent. To return to earlier data, add -e to=... or -e history=NAME; for one service, also -e service=NAME")
         return Result(False)
     state, to = saved(source.history).load(source.snapshot.id), wanted if isinstance(wanted, str) else moments.written(wanted)
     made = _with_parts(place, Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty), state, source.only)
@@ -95,7 +95,8 @@ def _with_parts(place: Place, made: Plan, state: State, only: Sequence[str] | No
     absent = server and (place.cluster is None or losses.lacks_server(place.cluster.client, server[0]))
     # An attempt with another moment may have left all or half of a server in a new cluster. Its databases are then swapped, too.
     recovers = bool(absent or (server and made.fresh))
-    return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers)
+    keeps = not made.fresh or any(losses.exists(place, part) for part in parts)
+    return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers, keeps=keeps)
 
 
 def _described(place: Place, made: Plan, source: choose.Source, state: State, scene: choose.Scene) -> list[str]:
@@ -168,7 +169,9 @@ class Rebuild:
         if self.plan.restored:
             return Result(False)
         self._note()
-        if self.plan.fresh and remembered(self.place.given).history == self.plan.history:  # a shared cluster outlives its environments
+        # A shared cluster outlives its environments. And the log of the empty instance that replaces a lost one would be the newest of the history.
+        anew = self.plan.fresh or any(part.kind == "rds" and not losses.exists(self.place, part) for part in self._swapped)
+        if anew and remembered(self.place.given).history == self.plan.history:
             self._store.begin_history()
         client, namespace = self._cluster.client, self.place.home.services_namespace
         running = versions(history.standing(history.read(client, namespace, namespace)))
@@ -206,7 +209,7 @@ class Rebuild:
         swap = swaps.carry_out(swap) if swap and swap.state != journal.DONE else swap
         noted = notes.read(cluster)
         notes.write(cluster, replace(noted, holders={}, plan=replace(self.plan, restored=True)))
-        if swap and self.plan.fresh:  # no service has written to these servers
+        if swap and not self.plan.keeps:  # the roles have just made these servers, and no service has written to them
             swaps.delete(swap)
         elif swap:
             for line in tell.kept_copies([swap], place.option["commands"]):
@@ -230,7 +233,7 @@ class Rebuild:
         done = save.save(self.place, request, False, f"rebuilt-{utc_now():%Y%m%d-%H%M%S}")
         noted = notes.read(self._cluster)
         other = self.plan.history != noted.history
-        notes.write(self._cluster, replace(noted, plan=None, rebuilt=noted.rebuilt or other, emptied=() if other else noted.emptied))
+        notes.write(self._cluster, replace(noted, plan=None, rebuilt=True, emptied=() if other else noted.emptied))
         if other:
             self.place.progress(f"Backups now go to the history {noted.history}. For a moment before now, add -e history={self.plan.history} to a restore")
         return Result(warnings=done.warnings)

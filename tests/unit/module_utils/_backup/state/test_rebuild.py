@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given
-from ansible_collections.slipway.platform.plugins.module_utils._backup.state import live, options, saved, task
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state import live, losses, options, place, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound
@@ -191,6 +191,33 @@ def test_a_teardown_leaves_out_no_data_and_can_be_repeated(shop: Shop) -> None:
     del shop.api.objects["/api/v1/namespaces/shop"]
     shutil.rmtree(opened.location)
     assert not shop.run("backup_state", before="teardown").changed, "an interrupted teardown goes on without the store"
+
+
+@pytest.mark.slow
+def test_a_rebuild_keeps_data_that_has_outlived_its_environment(shop: Shop) -> None:
+    shop.fill("password")
+    shop.run("backup_state")
+    claim = shop.api.objects[CLAIM]
+    shop.lose_all()
+    assert not shop.run("backup_rebuild", step="plan").plan["keeps"]
+    shop.api.put(CLAIM, claim)
+    plan = shop.run("backup_rebuild", step="plan").plan
+    assert (plan["fresh"], plan["keeps"]) == (True, True)
+
+
+@pytest.mark.slow
+def test_the_successor_of_a_lost_rds_instance_is_no_part_of_the_history_that_is_read(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(RESULTS, "postgres_result", {"backups": [{"name": "shop-db", "kind": "rds", "service": "shop"}]})
+    monkeypatch.setattr(place.Place, "rds_name", "slipway-prod")
+    monkeypatch.setattr(losses, "has_instance", lambda _: True)
+    monkeypatch.setattr(task.rebuild.Rebuild, "targets", lambda *_: {})
+    shop.fill("password")
+    shop.run("backup_state")
+    monkeypatch.setattr(losses, "has_instance", lambda _: False)
+    plan = shop.run("backup_rebuild", step="plan").plan
+    for _ in range(2):
+        shop.run("backup_rebuild", step="records", plan=plan)
+    assert [each.name for each in shop.open_store().histories()] == [plan["history"], shop.open_store().history]
 
 
 def test_a_state_keeps_all_bytes_and_follows_its_registry() -> None:
