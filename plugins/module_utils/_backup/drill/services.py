@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.san
 from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.twins import Original
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Part
 from ansible_collections.slipway.platform.plugins.module_utils._door import labels
-from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Denied, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, needs
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
@@ -133,7 +133,10 @@ def log_in(run: execute.Execute, namespace: str, access: Mapping[str, str], bind
     variables = {name: binding[key].decode() for name, key in _LOGIN.items()}
     variables |= {"PGHOST": access["host"], "PGPORT": access.get("port") or binding["port"].decode(), "PGSSLMODE": "require", "PGCONNECT_TIMEOUT": "30"}
     script = f"export {shlex.join(f'{name}={value}' for name, value in variables.items())}; exec psql -X --no-password -c SELECT </dev/null\n"
-    run(execute.Target(namespace, twins.FENCE, twins.FENCE), ["busybox", "sh"], 60, script.encode())
+    try:
+        run(execute.Target(namespace, twins.FENCE, twins.FENCE), ["busybox", "sh"], 60, script.encode())
+    except CommandFailed as error:
+        raise Denied(f"the saved login does not open the copy: {' '.join(error.facts.get('last_lines') or [error.message])}") from None
 
 
 def start(box: Sandbox, released: Released, copies: Mapping[Part, Copy], saved: Saved, fence: Object, seconds: int) -> None:
