@@ -115,13 +115,13 @@ class Dump:
 
     def rows(self) -> tuple[datetime, Fingerprint]:
         """Return the moment that the dump shows, and the fingerprint of its source at that moment."""
-        at, *lines = self._restic.run(*self._asked, f"/{ROWS}").stdout.strip().split("\n")
+        at, *lines = self._restic.run(*self._asked, f"/{points.DATA}/{ROWS}").stdout.strip().split("\n")
         return datetime.fromtimestamp(float(at), UTC), fingerprint.read(lines)[self._database]
 
     @contextmanager
     def stream(self) -> Iterator[IO[bytes]]:
         """Yield the dump. If restic can't read it, raise that, and not the reader's complaint about a cut dump."""
-        argv = tethered([*self._restic.argv, *self._asked, f"/{DUMP}"])
+        argv = tethered([*self._restic.argv, *self._asked, f"/{points.DATA}/{DUMP}"])
         with tempfile.TemporaryFile() as said:
             process = subprocess.Popen(argv, env=os.environ | self._restic.env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=said)
             assert process.stdout
