@@ -51,7 +51,9 @@ class Handled:
 
 def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     if params["release"] is not None:
-        return _before_migrations(params, check_mode, progress)
+        return _before_migrations(params | {"site": {**params["site"], "history": ""}}, check_mode, progress)
+    if params["site"].get("history"):
+        raise InvalidInput("a new point belongs to the current history: leave out history, or add -e list=true to see the points of that one")
     site = site_of(params["site"], progress)
     name = save.point_name(params["point"], site.clock.now())
     parts = [part for part in chosen(declared(site.results), params["service"], params["resource"]) if not part.dispensable]

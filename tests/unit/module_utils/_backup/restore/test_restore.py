@@ -206,6 +206,11 @@ def test_bad_input_and_check_mode_touch_nothing(world, given, said):
     assert (world.rows, world.api.writes()) == (LIVE, [])
 
 
+def test_no_point_is_added_to_an_earlier_history(world):
+    with pytest.raises(InvalidInput, match="leave out history"):
+        world.call("backup_save", site=world.site | {"history": "20261201-100000-abcd"})
+
+
 def test_only_a_pending_migration_gets_a_point_and_only_for_data_that_it_reaches():
     def manifest(kind, name, *secrets):
         pod = {"spec": {"volumes": [{"secret": {"secretName": each}} for each in secrets]}}
