@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.parts imp
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._secrets.store import ensure_namespace
 
 _RESTORED = "slipway.platform/restored"
 """Annotation of a restored copy: its moment, the claim that it came from, and the fingerprint and the damage that the Job found."""
@@ -134,6 +135,7 @@ class Volume:
         spec = dict(shape["spec"])
         if not live and spec.get("storageClassName") and not client.get(_CLASS, None, spec["storageClassName"]):
             self.site.progress(f"this cluster has no StorageClass {spec.pop('storageClassName')}, so {part.name} gets the default one")
+        ensure_namespace(client, namespace, {})  # a rebuild restores the claims of a chart before that is installed
         self.discard(part, Copy(label, elsewhere))
         exchange.begin_copy(client, part, label, namespace, spec)
         found = self.jobs.fetch(part, self.on_copy(part, label, namespace, saved["identity"]), point, label, namespace)
