@@ -99,6 +99,8 @@ def _look(client: Client, site: Site, params: Mapping[str, Any], outcome: Outcom
     unknown = claims.undeclared(client, parts, searched(home, [*params["own_namespaces"], *(part.namespace for part in parts)], client))
     step = f"list it in {NAME}.claims, as saved or as dispensable, and run site.yml"
     outcome.note(ENVIRONMENT, "claims", [f"nobody saves the claim {_named(unknown)}: {step}"] if unknown else [])
+    if site.params.get("rds_name") and "backups" not in site.results.get("postgres", {}):  # RDS has no claim that would show this
+        outcome.note(ENVIRONMENT, "databases", ["the role postgres has not declared the databases of RDS yet, so none was restored: run site.yml"])
     missing: list[str] = []
     if site.store:
         with outcome.checking("secrets", ENVIRONMENT):
