@@ -32,7 +32,7 @@
   ansible.builtin.import_tasks: absent_data.yml
   when: >-
     slipway_stage in ['provision', 'deploy'] or __slipway_deploys | default(false)
-    or (slipway_stage == 'promote' and not __promotion_provisions and not rollback | default(false) | bool)
+    or (slipway_stage == 'promote' and slipway.backups | length > 0 and not __promotion_provisions and not rollback | default(false) | bool)
 
 - name: Check the score.yaml of every service
   slipway.platform.score_info:

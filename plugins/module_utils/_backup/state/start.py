@@ -58,7 +58,7 @@ def check(place: Place, request: Request, check_mode: bool) -> Result:
     """Raise ``Conflict`` if data is absent, and the person must choose."""
     try:
         noted = notes.read(place.cluster) if place.option["backups"] else Notes()
-    except Unreachable:
+    except (Unreachable, Denied):  # any machine may plan a promotion
         if request.begins:
             raise
         return Result(again=True)  # the run may repair the cluster, and can't reach its data otherwise
