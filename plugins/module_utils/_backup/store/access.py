@@ -119,7 +119,8 @@ class Grant:
         return [volume, self._object("PersistentVolumeClaim", self.name, spec=both | {"volumeName": name, "resources": {"requests": {"storage": "1Mi"}}})]
 
     def _object(self, kind: str, name: str, **content: Any) -> Object:
-        labels = {**MANAGED_BY, LABEL: self.store.id, FOR_NAMESPACE: self.namespace}
+        # With that label, an idle claim would be listed as a volume that no service uses.
+        labels = {**({} if kind == _CLAIM.kind else MANAGED_BY), LABEL: self.store.id, FOR_NAMESPACE: self.namespace}
         return {"apiVersion": "v1", "kind": kind, "metadata": {"name": name, "namespace": self.namespace, "labels": labels}, **content}
 
     def _restic(self) -> tuple[dict[str, str], dict[str, str]]:
