@@ -26,6 +26,7 @@ def variables(around: Path, region: str, account: str) -> dict[str, Any]:
     if standby := (given.get("standby") or {}).get("region"):
         region = standby
         ours |= {"registry": {"host": f"{account}.dkr.ecr.{standby}.amazonaws.com/backups"}} if given.get("registry") else {}
+    ours["drill"] = {"skip_start": ["*"]}  # this cluster enforces no network policy, so a drill would refuse to start any service
     ours["recipients"] = [*(given.get("recipients") or ()), str(_public_key(around / KEY))]
     if (given.get("store") or {}).get("endpoint"):
         ours["store"] = {"bucket": "slipway-rehearsal-backups", "region": region}

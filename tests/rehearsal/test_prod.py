@@ -15,6 +15,7 @@ import urllib.request
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
+from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
@@ -31,6 +32,7 @@ pytestmark = pytest.mark.in_order
 
 SECRET = {"slipway_secrets": [{"name": "api-key", "deliver": {"service": "hello", "namespace": "hello"}}]}
 OUTSIDE = "203.0.113.7"  # of this machine, which is not in the VPC
+STANDBY = "eu-west-1"
 BESIDE = ("--extra-vars", json.dumps({**SECRET, "eks_endpoint_public_cidrs": [f"{OUTSIDE}/32"]}))
 
 # Tasks that prod skips. All other tasks of its playbook run.
@@ -39,6 +41,26 @@ NOT_WANTED = {
     "Ensure the kind cluster": "cluster_provider is eks",
     "Ensure that the programs of the roles may have their own user IDs": "the cluster is not OpenShift",
     "Ensure metrics, logs and alerts": "observability_profile is off",
+    "Read the results that another run has changed": "no other run changes the environment",
+    "Stop if the run began with outdated results": "no other run changes the environment",
+    "Take the Lease of a cluster that did not answer before": "the run has taken it",
+    "Read the records, which tell what a cluster that pulls its state should run": "the cluster pulls nothing",
+    "Check that every secret has a value": "all secrets are generated",
+    "Stop if a secret has no value": "all secrets are generated",
+    "Show the promoted services, which are not built": "nothing was promoted",
+    "Check the bypass for the checkout before anything is provisioned": "nothing was promoted",
+    "Remove the oldest tags of commits from images that near ECR's limit": "no tag is given",
+    "Build images while a new cluster starts": "cluster_provider is eks",
+    "Add observability after a first release": "observability_profile is off",
+    "Remove what no revision needs any more": "there is no earlier revision",
+    "Choose the saved release, and bring back its files": "this is no rebuild",
+    "Bring back the secrets and records": "this is no rebuild",
+    "Bring back the data": "this is no rebuild",
+    "Note the absent data": "no data is absent",
+    "Ensure the image with restic": "the role backup builds it after the release",
+    "Ensure the secrets, records and images are saved": "the same task follows the release",
+    "List the RDS instances": "the instance has its default name",
+    "Check that the named instance exists if the default one does": "the instance has its default name",
     "Ensure the charts": "slipway_charts is empty",
     "Add the given tag to the images of the services": "no tag is given",
     "slipway.platform.secrets : Download the External Secrets definitions": "the machine's cache has them",
@@ -90,6 +112,24 @@ def client(prod: Rehearsal) -> Client:
     found = Client(connect(prod.folders.kubeconfig, 1))
     found.until = found.clock() + 60
     return found
+
+
+def aws(prod: Rehearsal, service: str, region: str = "eu-central-1") -> Any:
+    state = process.state(prod.folders.world)
+    return account.clients(state["url"], Path(state["credentials_file"]).read_text(), region)(service)
+
+
+def instances(prod: Rehearsal) -> list[str]:
+    return [each["DBInstanceIdentifier"] for each in aws(prod, "rds").describe_db_instances()["DBInstances"] if each["DBInstanceStatus"] != "deleting"]
+
+
+def sql(prod: Rehearsal, script: str) -> str:
+    """Ask the database of hello with this machine's psql, as the master user."""
+    [live] = aws(prod, "rds").describe_db_instances(DBInstanceIdentifier="slipway-prod")["DBInstances"]
+    login = json.loads(aws(prod, "secretsmanager").get_secret_value(SecretId=live["MasterUserSecret"]["SecretArn"])["SecretString"])
+    variables = {"PGHOST": process.state(prod.folders.world)["address"], "PGUSER": login["username"], "PGPASSWORD": login["password"], "PATH": "/usr/bin"}
+    command = ["psql", "-XAqt", "--set=ON_ERROR_STOP=1", "hello_db"]
+    return subprocess.run(command, input=script, env=variables, capture_output=True, text=True, timeout=60, check=True).stdout.strip()
 
 
 def test_check_mode_writes_nothing(prod: Rehearsal) -> None:
@@ -166,6 +206,35 @@ def test_a_dump_returns_to_rds(prod: Rehearsal, tmp_path: Path) -> None:
     assert "COPY public.brought " in first.read_text()
 
 
+def test_backups_reach_another_region_and_account(prod: Rehearsal) -> None:
+    sql(prod, "SET ROLE hello_db_owner; CREATE TABLE notes AS SELECT generate_series(1, 100) AS n")
+    _, asked = rehearsed(prod.play, "--extra-vars", "point=hundred", playbook="playbooks/backup.yml")
+    assert ["Ansible" in each.agent for each in asked.calls if each.operation == "CreateDBSnapshot"] == [True], "amazon.aws takes the snapshot"
+    dumped = [each for each in asked.calls if each.operation == "PutObject" and "/rds-hello-db/data/" in each.parameters["Key"]]
+    assert {(each.region, each.status) for each in dumped} == {(STANDBY, 200)}
+    assert aws(prod, "s3").list_buckets()["Buckets"] == [], "the bucket is another account's"
+    [far] = aws(prod, "rds", STANDBY).describe_db_instance_automated_backups()["DBInstanceAutomatedBackups"]
+    assert (far["DBInstanceIdentifier"], far["Status"]) == ("slipway-prod", "replicating")
+
+
+def test_a_dropped_table_returns_from_the_log_and_from_the_dump(prod: Rehearsal) -> None:
+    def restored(to: str) -> str:
+        rehearsed(prod.play, "--extra-vars", json.dumps({"service": "hello", "to": to, "confirm": "prod"}), playbook="playbooks/restore.yml")
+        return sql(prod, "SELECT count(*) FROM notes")
+
+    moment = sql(prod, "INSERT INTO notes VALUES (101); SELECT FROM pg_sleep(1); SELECT clock_timestamp(); DROP TABLE notes")
+    assert restored(moment) == "101"
+    assert restored("hundred") == "100"
+    assert instances(prod) == ["slipway-prod"]
+
+
+def test_the_drill_passes_and_removes_its_instance(prod: Rehearsal) -> None:
+    _, asked = rehearsed(prod.play, playbook="playbooks/drill.yml")
+    operations = [each.operation for each in asked.calls if each.service == "rds" and each.write]
+    assert operations == ["RestoreDBInstanceToPointInTime", "AddTagsToResource", "ModifyDBInstance", "DeleteDBInstance"]
+    assert instances(prod) == ["slipway-prod"]
+
+
 def test_a_minor_version_up(prod: Rehearsal) -> None:
     version = load_yaml(CHECKOUT / "inventories/prod/group_vars/all.yml")["eks_version"]
     major, minor = version.split(".")
@@ -190,7 +259,8 @@ def test_teardown_leaves_nothing(prod: Rehearsal) -> None:
     zone = client("route53").list_hosted_zones()["HostedZones"][0]["Id"]
     kept = {each["Type"] for each in client("route53").list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]}
     assert kept == {"NS", "SOA"}, "the zone is the account's, the records were ours"
-    assert [each["DBSnapshotIdentifier"] for each in client("rds").describe_db_snapshots(SnapshotType="manual")["DBSnapshots"]] == ["slipway-prod-final"]
+    snapshots = [each["DBSnapshotIdentifier"] for each in client("rds").describe_db_snapshots(SnapshotType="manual")["DBSnapshots"]]
+    assert [name for name in snapshots if "-point-" not in name] == ["slipway-prod-final"]
 
 
 def test_nothing_is_left_on_the_machine(prod: Rehearsal) -> None:

@@ -140,6 +140,7 @@ class Drill:
     def run(self, skips: Sequence[str], seconds: int) -> None:
         outcome, tools = self.outcome, self.site.results.get("postgres", {}).get("psql", {})
         users = {name for each in outcome.parts for name in each.part.services}
+        skips = sorted(users) if "*" in skips else skips
         with outcome.checking("drill", ENVIRONMENT), ExitStack() as made:
             released = services.read(self.box.client, self.site.params["services_namespace"], users, skips)
             fence = services.fence(self.box, tools.get("namespace", ""), tools.get("pod", ""))
