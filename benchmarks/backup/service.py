@@ -17,7 +17,7 @@ _AWAY_SECONDS, _RESTORE_SECONDS = 2, 120
 _NOW = "extract(epoch FROM clock_timestamp())"
 _OTHER = "bench_other"
 # Both clients end when their input does. The first connects for each query, as a pool does after an error; the second keeps its session.
-_UNTIL_THE_END = "exec 3<&0; { read -r _ <&3; } & end=$!; while kill -0 $end 2>/dev/null; do %s; sleep 0.05; done"
+_UNTIL_THE_END = "exec 3<&0; { read -r _ <&3; } & end=$!; while kill -0 $end 2>/dev/null; do %s; sleep 0.1; done"
 _CONNECTING = _UNTIL_THE_END % f'psql -XqAt -U postgres -d "$0" -c "SELECT {_NOW}" 2>/dev/null'
 _STAYING = f"""{{ {_UNTIL_THE_END % f'echo "INSERT INTO events DEFAULT VALUES RETURNING {_NOW};"'}; }} | psql -XqAt -U postgres -d "$0" 2>&1"""
 
