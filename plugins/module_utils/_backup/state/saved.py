@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.state.con
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._local_registry.files import give
 
 REPOSITORY = "state"
 STATE, IMAGES = "state", "images"
@@ -82,6 +83,7 @@ class Saved:
         """Add the saved images to the folder of the embedded registry."""
         for newest in self.snapshots(IMAGES)[-1:]:
             _files.make_private_folder(folder)
+            give(folder)  # a snapshot has the owners of the content, but not of the folder itself
             self._restic.run("restore", "--no-lock", f"--target={folder}", newest.id)
 
     def expire(self, keep: timedelta, now: datetime) -> None:
