@@ -5,8 +5,6 @@
   hosts: all
   gather_facts: false
   vars_files: [vars.yml]
-  module_defaults:
-    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
   vars:
     slipway_stage: backup
     slipway_needs: [cluster_result]

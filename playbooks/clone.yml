@@ -6,7 +6,6 @@
   gather_facts: false
   vars_files: [vars.yml]
   module_defaults:
-    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
     slipway.platform.backup_clone:
       site: "{{ lookup('slipway.platform.site') }}"
       source: "{{ lookup('ansible.builtin.vars', 'from', default='') }}"

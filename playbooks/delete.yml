@@ -39,7 +39,8 @@
     - name: Ask first, and record the change
       ansible.builtin.import_tasks: tasks/consent.yml
       vars:
-        __consent_action: "delete the unused data {{ (__slipway_unused.objects | map(attribute='name') + ([copy] if copy is defined else [])) | join(' and ') }}"
+        __consent_action: >-
+          delete the unused data {{ (__slipway_unused.objects | map(attribute='name') + ([copy] if copy is defined else [])) | join(' and ') }}
 
     - name: Delete the data
       ansible.builtin.import_tasks: tasks/unused_data.yml

@@ -26,11 +26,11 @@
       ansible.builtin.include_role:
         name: slipway.platform.backup
         tasks_from: image
-        apply: {tags: release, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+        apply: {tags: backup, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
       vars:
         backup_registry: "{{ slipway.registry }}"
       when: slipway.saves_files and release_result is defined and not slipway.backups.image
-      tags: release
+      tags: backup
 
     - name: Release the services
       block:

@@ -16,6 +16,7 @@
       services: "{{ slipway_services }}"
   vars:
     slipway_stage: rebuild
+    rollout: full # no old version runs, with which steps could compare it
     slipway_results:
       [registry_result, image_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result,
        release_result, backup_result]
@@ -69,7 +70,6 @@
         release_images: "{{ slipway.kept.images }}"
         release_imported: "{{ slipway.kept.imported }}"
         release_registry: "{{ slipway.registry_access }}"
-        rollout: full # no old version runs, with which steps could compare it
       when: slipway.services | length > 0
 
     - name: Note the new region in the backup store

@@ -9,8 +9,6 @@
   hosts: all
   gather_facts: false
   vars_files: [vars.yml]
-  module_defaults:
-    group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
   vars:
     slipway_stage: restore
     slipway_needs: [cluster_result]

@@ -322,7 +322,9 @@ suites:
     cost: 3000
   backups:
     command: pytest -q --numprocesses=0 tests/backups
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true; rm -rf .slipway-backups/backups .slipway-backups/backups.key
+    cleanup: >-
+      ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true;
+      rm -rf .slipway-backups/backups .slipway-backups/backups.key
     roles: [backup]
     packages: [_backup]
     paths: [playbooks/backup.yml, playbooks/clone.yml, playbooks/drill.yml, playbooks/restore.yml, tests/backups]

@@ -15,8 +15,6 @@ description:
   - A failed check does not fail the task, so that a later task can record it. Read RV(outcome).
   - The task fails only if no drill began, for example with a wrong key, or while another drill runs.
 options:
-  home:
-    required: true
   namespace:
     description: The namespace for the copies. The module creates and deletes it, and refuses one that it did not create.
     type: str

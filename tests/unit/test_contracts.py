@@ -244,7 +244,7 @@ def test_playbooks_give_a_role_its_tag_and_its_inputs(where: str, task: dict[str
     assert where not in stages or tags in (role, [role]), f"{where}, role {role}: its only tag is {role}, and here is {tags}"
     if role in role_names():
         options = inputs(role)
-        given = set(task.get("vars", {}))
+        given = {name for name in task.get("vars", {}) if not name.startswith("__slipway_")}  # those are the playbooks' own
         assert given <= set(options), f"{where} gives role {role} {', '.join(sorted(given - set(options)))}, which it does not take"
 
 

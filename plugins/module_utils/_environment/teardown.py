@@ -160,7 +160,8 @@ class Teardown:
     def _standby_stays(self) -> Iterator[str]:
         settings = self.environment.settings
         if settings.postgres_provider == "rds" and (region := settings.standby_region):
-            yield f"- in {region}: the replicated database backups, for {settings.postgres_backup_days} days, and the key alias/{settings.rds_names[0]}-database"
+            key = f"alias/{settings.rds_names[0]}-database"
+            yield f"- in {region}: the replicated database backups, for {settings.postgres_backup_days} days, and the key {key}"
 
     def _cluster_stays(self) -> Iterator[str]:
         if not self.takes_cluster:

@@ -218,7 +218,8 @@ __postgres_parameters:
 __postgres_conf: "{{ lookup('slipway.platform.template', 'postgresql.conf.j2') }}"
 __postgres_hba: "{{ lookup('slipway.platform.template', 'pg_hba.conf.j2') }}"
 # The server only reads these files when it starts, so a change replaces the pod. It reloads its certificate while running.
-__postgres_configuration: "{{ (__postgres_conf ~ __postgres_hba ~ (__postgres_metrics if postgres_backups else '')) | hash('sha256') | truncate(16, true, '') }}"
+__postgres_configuration: >-
+  {{ (__postgres_conf ~ __postgres_hba ~ (__postgres_metrics if postgres_backups else '')) | hash('sha256') | truncate(16, true, '') }}
 # tasks/upgrade.yml sets __postgres_old, until the copy is equal.
 __postgres_server: "{{ __postgres_old | default({'major': __postgres_version.major, 'image': __postgres_image.images.postgres.reference}) }}"
 __postgres_saved: "{{ postgres_backups | length > 0 and __postgres_server.saved | default(true) }}"

@@ -70,6 +70,8 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
 
 
 def _check(params: Mapping[str, Any]) -> None:
+    if not params["home"]:
+        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
     if params["site"]["history"]:
         raise InvalidInput("a drill compares the backups with the live data, so it reads only the current history: leave out history")
     if params["timeout"] < 1:
