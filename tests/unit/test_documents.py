@@ -34,7 +34,7 @@ def test_make_has_each_target_and_its_files_exist() -> None:
     words = {word for call in calls("make") for word in call}
     assert {word for word in words if "=" not in word} <= set(targets)
     given = [word.partition("=") for word in words if "=" in word]
-    assert {name for name, _, _ in given} <= {"ARGS", "ENV", "PLAYBOOK", "FAULTS", "MISSING"}
+    assert {name for name, _, _ in given} <= {"ARGS", "ENV", "PLAYBOOK", "FAULTS", "MISSING", "LOSE"}
     assert all((CHECKOUT / value).exists() for name, _, value in given if name in ("ENV", "PLAYBOOK"))
 
 
@@ -68,7 +68,7 @@ def test_playbooks_read_each_variable_of_a_command() -> None:
     given = set(re.findall(r"-e [\"']?(\w+)=", text))
     read = {name for path in PLAYBOOKS for each in strings(load_yaml(path)) for name in names(each)}
     options = {name for path in CHECKOUT.glob("roles/*/meta/argument_specs.yml") for name in load_yaml(path)["argument_specs"]["main"]["options"]}
-    assert given - read - options - {"report"} == set()  # the callback report reads its own
+    assert given - read - options - {"report", "from"} == set()  # the callback report reads its own; from is a word of Jinja, so a lookup reads it
     assert {"service", "confirm", "plan"} <= given
 
 

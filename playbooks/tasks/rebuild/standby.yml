@@ -23,7 +23,7 @@
             if lookup('ansible.builtin.vars', name, default='') | string is search(__slipway_lost) -%}
       {%-   set _ = names.append(name) -%}
       {%- endfor -%}
-      {{ names | reject('search', '_(tags|dir|file|backups)$') | sort }}
+      {{ names | reject('regex', '.*_(tags|dir|file|backups)', match_type='fullmatch') | sort }}
 
 - name: Check that the roles need nothing of the lost region
   ansible.builtin.assert:

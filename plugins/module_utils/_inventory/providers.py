@@ -33,9 +33,9 @@ _NEEDS: Mapping[str, Choices] = {
     r"aws_registry_environment|registry_(purge|mutable_tags|builds_kept|kms_key|pull_accounts|approvers|pull_through)": {"registry_provider": ("ecr",)},
     r"registry_(port|pull_port|data_dir|generation)": {"registry_provider": ("local",)},
     r"registry_(host|ca_file|auth_file|pull_secret_file)": {"registry_provider": ("existing",)},
-    r"postgres_(storage|storage_class|memory_mib|max_connections|scrape_namespaces|upgrade_timeout)": {"postgres_provider": ("local",)},
-    r"aws_network|postgres_(instance_class|\w+_gib|multi_az|kms_key|backup_\w+|maintenance_window|deletion_protection|log_\w+"
-    r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data)": {"postgres_provider": ("rds",)},
+    r"postgres_(storage|storage_class|memory_mib|max_connections|scrape_namespaces|upgrade_timeout|backup_hours)": {"postgres_provider": ("local",)},
+    r"aws_network|postgres_(instance_class|\w+_gib|multi_az|kms_key|backup_(?!hours\Z)\w+|maintenance_window|deletion_protection|log_\w+"
+    r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data|name|snapshot)": {"postgres_provider": ("rds",)},
     r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": {"secrets_provider": ("aws",)},
     r"ingress_(aws|balancers)": {"ingress_provider": ("aws",)},
     r"ingress_https?_port": {**_TRAEFIK, "cluster_provider": ("kind",)},
