@@ -110,7 +110,7 @@ def prepare(swaps: Swaps, request: Request, planned: Plan, damaged: bool) -> Swa
                 for line in damage:
                     site.progress(f"damage in {line}")
         compare(swaps, swap)
-    return swap
+    return swaps.named(swap.name)
 
 
 def _together(parts: Sequence[Part], targets: Mapping[str, Target]) -> list[tuple[list[Part], Target]]:
@@ -145,6 +145,8 @@ def compare(swaps: Swaps, swap: Swap) -> None:
                 lines = tell.losses(part.name, kind.fingerprint(part), new)
             except LeaseLost:
                 raise
+            except NotFound:
+                lines = [f"{part.name}: there is no live data to lose"]
             except SlipwayError as error:  # damaged data is a reason to restore
                 lines = [f"{part.name}: the loss is unknown, because the live data can't be read: {error.message.splitlines()[0]}"]
         for line in lines:
