@@ -86,7 +86,7 @@ def moved(state: State, registry: str) -> State:
     def move(text: str) -> str:
         return text.replace(f'"{state.registry}/', f'"{registry}/')
 
-    revisions, shapes = [], {}
+    revisions, shapes = [], dict[str, str]()
     for each in state.revisions:
         manifests = tuple(read_json(move(json.dumps(each.manifests)), "a release", RELEASE))
         shapes |= {shape(each.manifests, name): shape(manifests, name) for name in versions(manifests)}

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -63,13 +63,14 @@ def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress)
     if not params["plan"]:
         raise InvalidInput(f"the step {step} needs plan: pass the result of the step plan")
     steps, scope, services = rebuild.Rebuild(place, Plan(**params["plan"])), params["scope"], params["services"]
-    return {
+    by_name: dict[str, Callable[[], rebuild.Result]] = {
         "files": lambda: steps.files(_saving(params), scope, services, params["registry_dir"]),
         "records": steps.records,
         "data": lambda: steps.data(params["start"] == start.EMPTY, params["damaged"]),
         "images": lambda: steps.images(_saving(params), scope, services),
         "finish": lambda: steps.finish(_saving(params)),
-    }[step]()
+    }
+    return by_name[step]()
 
 
 def _place(params: Mapping[str, Any], progress: Progress) -> Place:

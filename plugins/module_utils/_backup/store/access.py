@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets.store im
 LABEL = "slipway.platform/backup-store"
 """Label of all objects that lead to a store, with its id. Such a claim has no data of its own."""
 FOR_NAMESPACE = "slipway.platform/for-namespace"
-DNS = {"ports": [{"port": port, "protocol": protocol} for port in (53, 5353) for protocol in ("UDP", "TCP")]}
+DNS: Object = {"ports": [{"port": port, "protocol": protocol} for port in (53, 5353) for protocol in ("UDP", "TCP")]}
 """The rule of a NetworkPolicy for names. The DNS pods of OpenShift listen on 5353."""
 _REPOSITORY, _AUTHORITY = "/backups", "/etc/backup-store"
 _VOLUME, _CLAIM = BUILT_IN["", "v1", "PersistentVolume"], BUILT_IN["", "v1", "PersistentVolumeClaim"]
