@@ -209,7 +209,8 @@ class Rebuild:
         swap = swaps.carry_out(swap) if swap and swap.state != journal.DONE else swap
         noted = notes.read(cluster)
         notes.write(cluster, replace(noted, holders={}, plan=replace(self.plan, restored=True)))
-        if swap and not self.plan.keeps:  # the roles have just made these servers, and no service has written to them
+        # A lost claim leaves no old data. Without ``keeps``, the roles have just made the servers, and no service has written to them.
+        if swap and not (self.plan.keeps and any(copy.label == swap.name for kind, part in swaps.each(swap.parts) for copy in kind.copies(part))):
             swaps.delete(swap)
         elif swap:
             for line in tell.kept_copies([swap], place.option["commands"]):
