@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import
 from support.tree import CHECKOUT, load_yaml
 
 from simulator.record import Call, writes
-from simulator.rehearsal import account, process
+from simulator.rehearsal import account, backups, process
 from simulator.rehearsal.report import Asked, Ran
 from simulator.rehearsal.run import Rehearsal, Wanted
 
@@ -33,6 +33,7 @@ pytestmark = pytest.mark.in_order
 SECRET = {"slipway_secrets": [{"name": "api-key", "deliver": {"service": "hello", "namespace": "hello"}}]}
 OUTSIDE = "203.0.113.7"  # of this machine, which is not in the VPC
 STANDBY = "eu-west-1"
+MOVED = ("--extra-vars", json.dumps({"aws_region": STANDBY, "eks_zones": [STANDBY + letter for letter in "abc"]}))
 BESIDE = ("--extra-vars", json.dumps({**SECRET, "eks_endpoint_public_cidrs": [f"{OUTSIDE}/32"]}))
 
 # Tasks that prod skips. All other tasks of its playbook run.
@@ -123,13 +124,23 @@ def instances(prod: Rehearsal) -> list[str]:
     return [each["DBInstanceIdentifier"] for each in aws(prod, "rds").describe_db_instances()["DBInstances"] if each["DBInstanceStatus"] != "deleting"]
 
 
-def sql(prod: Rehearsal, script: str) -> str:
+def sql(prod: Rehearsal, script: str, region: str = "eu-central-1") -> str:
     """Ask the database of hello with this machine's psql, as the master user."""
-    [live] = aws(prod, "rds").describe_db_instances(DBInstanceIdentifier="slipway-prod")["DBInstances"]
-    login = json.loads(aws(prod, "secretsmanager").get_secret_value(SecretId=live["MasterUserSecret"]["SecretArn"])["SecretString"])
+    [live] = aws(prod, "rds", region).describe_db_instances(DBInstanceIdentifier="slipway-prod")["DBInstances"]
+    login = json.loads(aws(prod, "secretsmanager", region).get_secret_value(SecretId=live["MasterUserSecret"]["SecretArn"])["SecretString"])
     variables = {"PGHOST": process.state(prod.folders.world)["address"], "PGUSER": login["username"], "PGPASSWORD": login["password"], "PATH": "/usr/bin"}
     command = ["psql", "-XAqt", "--set=ON_ERROR_STOP=1", "hello_db"]
     return subprocess.run(command, input=script, env=variables, capture_output=True, text=True, timeout=60, check=True).stdout.strip()
+
+
+def get(prod: Rehearsal, url: str) -> tuple[int, str]:
+    state = process.state(prod.folders.world)
+    handlers = (
+        urllib.request.ProxyHandler({"https": state["environment"]["HTTPS_PROXY"]}),
+        urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=state["ca_file"])),
+    )
+    with urllib.request.build_opener(*handlers).open(url, timeout=30) as answer:
+        return answer.status, answer.read().decode()
 
 
 def test_check_mode_writes_nothing(prod: Rehearsal) -> None:
@@ -147,16 +158,8 @@ def test_production_is_made(prod: Rehearsal) -> None:
 
 
 def test_it_answers_over_https(prod: Rehearsal) -> None:
-    state = process.state(prod.folders.world)
     summary = json.loads((prod.folders.state / "summary.json").read_text())
-    handlers = (
-        urllib.request.ProxyHandler({"https": state["environment"]["HTTPS_PROXY"]}),
-        urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=state["ca_file"])),
-    )
-    answers = {}
-    for service in summary["services"]:
-        with urllib.request.build_opener(*handlers).open(service["url"], timeout=30) as answer:
-            answers[service["url"]] = (answer.status, answer.read().decode())
+    answers = {service["url"]: get(prod, service["url"]) for service in summary["services"]}
     assert answers.keys() == {"https://hello.example.com/", "https://herald.example.com/"}
     assert {status for status, _ in answers.values()} == {200}
     hello, herald = answers["https://hello.example.com/"][1], answers["https://herald.example.com/"][1]
@@ -247,10 +250,32 @@ def test_a_minor_version_up(prod: Rehearsal) -> None:
     assert not [name for name in changed if name.startswith("slipway.platform.release ")], "services stay as they are"
 
 
+def test_the_standby_region_takes_over_without_a_call_to_the_lost_one(prod: Rehearsal) -> None:
+    def secret() -> Any:
+        return (client(prod).get(BUILT_IN["", "v1", "Secret"], "hello", "api-key") or {})["data"]
+
+    # These rows are in no dump. The simulated RDS needs five seconds to replicate them.
+    sql(prod, "INSERT INTO notes SELECT generate_series(1000, 1999); SELECT FROM pg_sleep(7)")
+    rows = "SELECT count(*), md5(string_agg(n::text, ',' ORDER BY n)) FROM notes"
+    before = sql(prod, rows), secret()
+    prod.lose_region()
+    given = ("--extra-vars", json.dumps({"key": str(prod.folders.around / backups.KEY), "confirm": "prod"}))
+    _, looked = rehearsed(prod.rehearse, *given, "--check", playbook="playbooks/failover.yml")
+    assert (looked.lost, writes(looked.calls)) == ([], {})
+    _, asked = rehearsed(prod.play, *given, playbook="playbooks/failover.yml")
+    assert asked.lost == []
+    assert (sql(prod, rows, STANDBY), secret()) == before
+    assert STANDBY in get(prod, "https://hello.example.com/")[1]
+    operations = [each.operation for each in asked.calls]
+    assert operations.index("RestoreDBInstanceToPointInTime") < operations.index("ChangeResourceRecordSets"), "the records move last"
+    _, again = rehearsed(prod.play, *given, playbook="playbooks/failover.yml")
+    assert (again.lost, writes(again.calls)) == ([], {})
+
+
 def test_teardown_leaves_nothing(prod: Rehearsal) -> None:
-    rehearsed(prod.play, "--extra-vars", "confirm=prod", playbook="playbooks/teardown.yml")
+    rehearsed(prod.play, *MOVED, "--extra-vars", "confirm=prod", playbook="playbooks/teardown.yml")
     state = process.state(prod.folders.world)
-    client = account.clients(state["url"], Path(state["credentials_file"]).read_text(), "eu-central-1")
+    client = account.clients(state["url"], Path(state["credentials_file"]).read_text(), STANDBY)
     assert client("eks").list_clusters()["clusters"] == []
     assert client("rds").describe_db_instances()["DBInstances"] == []
     assert client("elbv2").describe_load_balancers()["LoadBalancers"] == []
