@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.rds import read
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.exchange import SWAPPED
-from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Part
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import server
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.notes import RELEASES, SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.place import Place
@@ -71,6 +72,14 @@ def has_instance(place: Place) -> bool:
 def lacks_server(client: Client, part: Part) -> bool:
     """Tell whether the volume of PostgreSQL is missing or empty. The role's result may be missing, too."""
     return not _identity(client.get(_CLAIM, part.namespace, part.claim)) or server.refused(client.get(_POD, part.namespace, server.POD))
+
+
+def before(client: Client, part: Part, kept: Kept) -> Kept:
+    """Return the points of a lost claim. A StatefulSet makes a new one at once, and the CronJob may have saved that since."""
+    claim = client.get(_CLAIM, part.namespace, part.claim) if part.claim and not kept.span else None
+    made = claim["metadata"].get("creationTimestamp") if claim and _identity(claim) else None
+    earlier = [point for point in kept.points if made and point.at < datetime.fromisoformat(made)]
+    return Kept(earlier) if earlier else kept
 
 
 def lost(before: Mapping[str, str], now: Mapping[str, str]) -> list[str]:

@@ -184,6 +184,8 @@ class Rebuild:
         """Return the state to restore of each part. Without ``strict``, leave out the parts that have no backup at all."""
         site, wanted = self.place.site(self._store), moments.read(self.plan.to, utc_now())
         found = kept_of(self._swapped, site)
+        if not (self.plan.fresh or any(self.plan.asked.values())):
+            found = {part.name: losses.before(self._cluster.client, part, found[part.name]) for part in self._swapped}
         unsaved = [name for name, each in found.items() if not each.points and not each.span]
         if unsaved and strict:
             again = self.place.command("restore", **self.plan.asked, start="empty")

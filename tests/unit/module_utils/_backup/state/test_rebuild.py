@@ -9,12 +9,14 @@ import shutil
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given
-from ansible_collections.slipway.platform.plugins.module_utils._backup.state import live, losses, options, place, saved, task
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state import live, losses, notes, options, place, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound
@@ -218,6 +220,19 @@ def test_the_successor_of_a_lost_rds_instance_is_no_part_of_the_history_that_is_
     for _ in range(2):
         shop.run("backup_rebuild", step="records", plan=plan)
     assert [each.name for each in shop.open_store().histories()] == [plan["history"], shop.open_store().history]
+
+
+def test_a_lost_claim_returns_without_the_points_of_its_successor(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    points = [Point("shop-files", datetime(2026, 12, day, tzinfo=UTC)) for day in (1, 2, 4)]
+    monkeypatch.setattr(task.rebuild, "kept_of", lambda *_: {"shop-files": Kept(points)})
+    monkeypatch.setattr(task.rebuild.Rebuild, "_store", None)
+    monkeypatch.setattr(task.rebuild.Rebuild, "_swapped", [Part.of(RESULTS["release_result"]["backups"][0])])
+    monkeypatch.setattr(place.Place, "site", lambda *_: None)
+    shop.api.put(CLAIM, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "shop-files", "namespace": "shop"}})
+    shop.api.objects[CLAIM]["metadata"]["creationTimestamp"] = "2026-12-03T00:00:00Z"
+    for named, point in (("", points[1]), ("a-history", points[2])):
+        plan = notes.Plan("a-history", "", "latest", {"to": "", "history": named})
+        assert task.rebuild.Rebuild(place.Place({}, Home.of(shop.home), print), plan).targets(True) == {"shop-files": point}
 
 
 def test_a_state_keeps_all_bytes_and_follows_its_registry() -> None:
