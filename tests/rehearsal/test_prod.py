@@ -79,16 +79,22 @@ NOT_WANTED = {
 
 # A run that finds everything asks nothing twice, but for these: each is what several modules begin with.
 AGAIN = {
-    "sts GetCallerIdentity": 5,
-    "ecr GetAuthorizationToken": 5,  # one for each module that pushes
-    "eks DescribeCluster": 2,  # the cluster's module, and its kubeconfig's
-    "iam GetAccountAuthorizationDetails": 2,
-    "iam ListRoles": 2,
-    "kms ListAliases": 2,
+    "sts GetCallerIdentity": 8,
+    "ecr DescribeRepositories": 2,
+    "ecr GetAuthorizationToken": 8,  # one for each module that pushes
+    "eks DescribeCluster": 4,  # the cluster's module, its kubeconfig's, and each association of pods
+    "eks ListPodIdentityAssociations": 3,
+    "iam GetAccountAuthorizationDetails": 4,
+    "iam ListRoles": 3,
+    "kms ListAliases": 3,
+    "rds DescribeDBInstances": 4,
     "route53 ListHostedZonesByName": 4,
     "route53 ListResourceRecordSets": 4,
+    # Each module for backups opens the store, and reads its password.
+    **{f"s3 {name}": 5 for name in ("DeleteObject", "GetBucketPolicy", "GetObject", "GetObjectLockConfiguration", "HeadObject", "ListObjectsV2", "PutObject")},
+    **{f"secretsmanager {name}": 8 for name in ("BatchGetSecretValue", "DescribeSecret", "GetSecretValue")},
 }
-MOST_CALLS = 130
+MOST_CALLS = 280
 
 
 @pytest.fixture(scope="module")
@@ -187,7 +193,8 @@ def test_what_secrets_manager_has_is_in_the_cluster(prod: Rehearsal) -> None:
 def test_a_second_run_changes_nothing_and_asks_once(prod: Rehearsal) -> None:
     ran, asked = rehearsed(prod.rehearse)
     assert [each["name"] for each in ran.tasks if each["status"] == "changed"] == []
-    assert (ran.totals["changed"], writes(asked.calls)) == (0, {})
+    kept = [each for each in asked.calls if not each.parameters.get("Key", "").endswith(".probe")]  # it tells whether the store can be written
+    assert (ran.totals["changed"], writes(kept)) == (0, {})
     assert asked_too_often(asked.calls) == {}
     assert len(asked.calls) <= MOST_CALLS
 
@@ -242,7 +249,7 @@ def test_a_minor_version_up(prod: Rehearsal) -> None:
     version = load_yaml(CHECKOUT / "inventories/prod/group_vars/all.yml")["eks_version"]
     major, minor = version.split(".")
     ran, asked = rehearsed(prod.play, "--extra-vars", f"eks_version={major}.{int(minor) + 1}")
-    written = writes(asked.calls)
+    written = writes([each for each in asked.calls if each.service != "s3"])  # the store gets the new records
     assert written.pop("eks InsightsRefresh slipway-prod") == ["StartInsightsRefresh"], "insights first"
     assert written.pop("eks ClusterVersion slipway-prod") == ["UpdateClusterVersion"]
     assert {operation for operations in written.values() for operation in operations} <= {"UpdateAddon"}
