@@ -10,7 +10,10 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import Any
+
+from botocore.exceptions import ClientError
 
 from simulator.rehearsal.facts import RehearsalError
 
@@ -20,30 +23,37 @@ _SECONDS = 300.0
 def destroy(client: Callable[[str], Any]) -> None:
     """Delete clusters, databases and images. The one real cluster and registry then serve the standby region, which must find nothing in them."""
     eks, rds, ecr = client("eks"), client("rds"), client("ecr")
-    for each in rds.describe_db_instances()["DBInstances"]:
-        if each["DBInstanceStatus"] != "deleting":
-            rds.modify_db_instance(DBInstanceIdentifier=each["DBInstanceIdentifier"], DeletionProtection=False, ApplyImmediately=True)
-            rds.delete_db_instance(DBInstanceIdentifier=each["DBInstanceIdentifier"], SkipFinalSnapshot=True)
     for each in ecr.describe_repositories()["repositories"]:
         ecr.delete_repository(repositoryName=each["repositoryName"], force=True)
-    for name in eks.list_clusters()["clusters"]:
-        if eks.describe_cluster(name=name)["cluster"]["deletionProtection"]:
-            eks.update_cluster_config(name=name, deletionProtection=False)
     ends = time.monotonic() + _SECONDS
-    while names := eks.list_clusters()["clusters"]:
+    while steps := [*_for_instances(rds), *_for_clusters(eks)]:
+        refused = ""
+        for step in steps:
+            try:
+                step()
+            except ClientError as error:  # an earlier step has not ended
+                refused = str(error)
         if time.monotonic() > ends:
-            raise RehearsalError(f"the simulated EKS did not delete {', '.join(names)}")
-        for name in names:
-            _delete(eks, name)
+            raise RehearsalError(f"the simulated AWS did not delete the region's clusters and databases. {refused}")
         time.sleep(1)
 
 
-def _delete(eks: Any, name: str) -> None:
-    errors = eks.exceptions
-    with suppress(errors.ResourceInUseException, errors.InvalidRequestException, errors.ResourceNotFoundException):  # an earlier step has not ended
-        for group in eks.list_nodegroups(clusterName=name)["nodegroups"]:
-            eks.delete_nodegroup(clusterName=name, nodegroupName=group)
-        eks.delete_cluster(name=name)
+def _for_instances(rds: Any) -> Iterator[Callable[[], object]]:
+    for each in rds.describe_db_instances()["DBInstances"]:
+        name = {"DBInstanceIdentifier": each["DBInstanceIdentifier"]}
+        if each["DeletionProtection"] and each["DBInstanceStatus"] == "available":
+            yield partial(rds.modify_db_instance, **name, DeletionProtection=False, ApplyImmediately=True)
+        yield partial(rds.delete_db_instance, **name, SkipFinalSnapshot=True)
+
+
+def _for_clusters(eks: Any) -> Iterator[Callable[[], object]]:
+    for name in eks.list_clusters()["clusters"]:
+        with suppress(eks.exceptions.ResourceNotFoundException):
+            if eks.describe_cluster(name=name)["cluster"]["deletionProtection"]:
+                yield partial(eks.update_cluster_config, name=name, deletionProtection=False)
+            for group in eks.list_nodegroups(clusterName=name)["nodegroups"]:
+                yield partial(eks.delete_nodegroup, clusterName=name, nodegroupName=group)
+            yield partial(eks.delete_cluster, name=name)
 
 
 @contextmanager
