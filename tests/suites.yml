@@ -339,14 +339,14 @@ suites:
     fresh: 1200 # compiles Kubernetes
   interruptions:
     command: make interruption-test
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/interruptions/hosts.yml
+    cleanup: ansible-playbook playbooks/teardown.yml -i tests/interruptions/hosts.yml -e save=false
     roles: [kind, registry]
     packages: [_kind, _local_registry, _lock.py]
     paths: [tests/interruptions]
     cost: 5400
   observe:
     command: make observe-test
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/observe/hosts.yml
+    cleanup: ansible-playbook playbooks/teardown.yml -i tests/observe/hosts.yml -e save=false
     roles: [observability]
     packages: [_observability]
     paths: [tests/observe]

@@ -65,7 +65,7 @@ def test_a_failed_migration_prints_the_command_that_undoes_it(world, moment, tmp
         {"name": "keeper", "source": "tests/backups/keeper", "replicas": 1},
     ]
     failed = world.run("site.yml", "--tags=release", slipway_services=services)
-    [point] = re.findall(r"before this migration: .*restore.yml .* -e service=hello -e to=(\S+)", failed.stdout)
+    [point] = set(re.findall(r"before this migration: .*restore.yml .* -e service=hello -e to=([\w-]+)", failed.stdout))  # Ansible shows an error twice
     world.sql("DROP TABLE orders")
     delete(world, restore(world, point))
     assert world.sql("SELECT count(*) FROM orders") == "1"
