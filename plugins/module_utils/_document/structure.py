@@ -142,6 +142,8 @@ def _type(document: Document, path: KeyPath, error: Deviation) -> Iterator[Probl
         hint = "`#` begins a comment: write the text in quotes"
     elif error.schema.get("x-expected"):
         hint = f"it takes {error.schema['x-expected']}"
+    elif isinstance(error.instance, str) and wanted == ["object"] and error.schema.get("properties"):
+        hint = f"it takes the keys {', '.join(error.schema['properties'])}"
     kinds = " or ".join(_KINDS[kind] for kind in wanted if kind != "null")
     yield document.at_value(path, f"is {_kind(error.instance)}, not {kinds}", hint)
 

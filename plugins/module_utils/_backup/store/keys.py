@@ -7,6 +7,7 @@ from __future__ import annotations
 import hmac
 import re
 import secrets
+import tempfile
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
@@ -85,7 +86,10 @@ def unwrap(wrapped: bytes, key: Path, location: str, people: Iterable[str], prog
     """Return the password. Errors never quote age, which may quote the key's file."""
     if not _PRIVATE.search(text := _text(key, "key")) and not re.search("AGE ENCRYPTED FILE|age-encryption.org|AGE-PLUGIN-", text):
         raise InvalidInput(f"key: {key} is no private key of age or SSH: name the private half, not the file that ends with .pub")
-    done = _command.run([_program("age", progress), "--decrypt", f"--identity={key.absolute()}"], stdin=wrapped, deadline=_SECONDS, check=False)
+    # age gets the key as we have read it, because it refuses a file with a byte order mark.
+    with tempfile.NamedTemporaryFile(buffering=0) as file:
+        file.write(wrapped)
+        done = _command.run([_program("age", progress), "--decrypt", "--identity=-", file.name], stdin=text.encode(), deadline=_SECONDS, check=False)
     if not done.status:
         return done.stdout
     if "passphrase" in done.stderr:

@@ -72,7 +72,7 @@ def _login(given: Given, name: str, progress: Progress) -> Login:
     found = re.fullmatch(r"([!-9;-~]+):([!-~]+)", (text or "").strip())
     if not found:
         state = "has no value" if text is None else "has another form"
-        step = f"list {{name: {name}, own: true}} in slipway_secrets, and give ACCESS_KEY:SECRET_KEY to ./slipway <environment> secret set {name}"
+        step = f"list {{name: {name}, own: true}} in slipway_secrets, and give ACCESS_KEY:SECRET_KEY to ./slipway {given.environment} secret set {name}"
         raise InvalidInput(f"the secret {name}, which opens the backup store, {state}: {step}")
     return Login(found[1], found[2])
 

@@ -90,6 +90,17 @@ def test_people_are_added_and_removed_without_a_private_key(site: Site) -> None:
     assert site.opened().password == password
 
 
+def test_a_private_key_opens_the_store_as_editors_save_it(site: Site) -> None:
+    key = Path(site.person("ada"))
+    site.settings = {"recipients": ["ada.pub"]}
+    site.ensure()
+    password, text = site.opened().password, key.read_text()
+    site.lose_cluster()
+    for encoding in ("utf-8-sig", "utf-16"):
+        key.write_text(text, encoding, newline="\r\n")
+        assert site.opened(key=str(key)).password == password
+
+
 @pytest.mark.parametrize(
     ("text", "told"),
     [("", ":1 is no public key"), ("ecdsa-sha2-nistp256 AAAA", "no public key"), ("AGE-SECRET-KEY-1", "is a private key"), (f"age1{'q' * 58}", "key of ada")],
