@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
+from botocore import xform_name
 from moto.core.responses import ActionResult
 from moto.rds.exceptions import DBInstanceNotFoundError, RDSClientError
 from moto.rds.models import DBInstance
@@ -139,7 +140,7 @@ class Rds(Parameters, Authorities, RDSResponse):
         own = {*known, "PerformanceInsightsRetentionPeriod", "CloudwatchLogsExportConfiguration", "RotateMasterUserPassword"}
         rest = {key: value for key, value in changes.items() if key not in own}
         if rest:
-            self.backend.modify_db_instance(instance.db_instance_identifier, type(self.params)(rest))
+            self.backend.modify_db_instance(instance.db_instance_identifier, {xform_name(key): value for key, value in rest.items()})
         if instance.place:
             instance.place = self.rds.endpoint or (instance.address, instance.port)
 
