@@ -273,7 +273,7 @@ def test_the_standby_region_takes_over_without_a_call_to_the_lost_one(prod: Rehe
     assert asked.lost == []
     assert (sql(prod, rows, STANDBY), secret()) == before
     assert STANDBY in get(prod, "https://hello.example.com/")[1]
-    operations = [each.operation for each in asked.calls]
+    operations = [each.operation for each in asked.calls if "CNAME" not in json.dumps(each.parameters)]  # those validate the certificate
     assert operations.index("RestoreDBInstanceToPointInTime") < operations.index("ChangeResourceRecordSets"), "the records move last"
     _, again = rehearsed(prod.play, *given, playbook="playbooks/failover.yml")
     assert (again.lost, writes(again.calls)) == ([], {})
