@@ -328,7 +328,7 @@ suites:
     roles: [backup]
     packages: [_backup]
     paths: [playbooks/backup.yml, playbooks/clone.yml, playbooks/drill.yml, playbooks/restore.yml, tests/backups]
-    cost: 1500
+    cost: 5000
   conformance:
     command: make conformance
     cleanup: make conformance ARGS=--down

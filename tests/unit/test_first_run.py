@@ -43,10 +43,10 @@ def test_each_service_with_an_address_gets_its_command():
     assert environment.of("slipway.closing.requests") == {name: f"curl --cacert '/my ca.crt' https://{name}.localhost/" for name in "ab"}
 
 
-@pytest.mark.parametrize("role", ["ingress", "postgres", "redis"])
-def test_the_background_builds_the_images_that_the_role_asks_for(role):
+@pytest.mark.parametrize(("role", "builds"), [("ingress", "local.yml"), ("postgres", "images.yml"), ("redis", "local.yml")])
+def test_the_background_builds_the_images_that_the_role_asks_for(role, builds):
     def asked(file):
         [options] = [task[MODULE] for task in tasks_of(CHECKOUT / "roles" / role / "tasks" / file) if MODULE in task]
         return options["images"], options["generation"]
 
-    assert asked("prefetch.yml") == asked("local.yml")
+    assert asked("prefetch.yml") == asked(builds)
