@@ -179,6 +179,9 @@ class Given:
             raise InvalidInput(f"this environment has no backups: set {NAME} in its inventory (docs/backups.md), and run site.yml")
         project_dir = Path(option["project_dir"])
         facts = {name: value for name, value in option.items() if name in cls.__dataclass_fields__}
+        # In check mode, the results name the kubeconfig of a cluster that was not created.
+        if (kubeconfig := facts.get("secrets", {}).get("kubeconfig")) and not Path(kubeconfig).exists():
+            facts["secrets"] = {**facts["secrets"], "kubeconfig": ""}
         return cls(**facts | {"project_dir": project_dir, "settings": read(option["settings"], option["environment"], project_dir)})
 
 

@@ -53,6 +53,12 @@ def test_check_mode_writes_nothing_and_a_second_run_changes_nothing(site: Site) 
     assert not any(site.opened().password.encode() in content for content in site.files().values())
 
 
+def test_check_mode_needs_no_cluster(site: Site) -> None:
+    absent = str(site.project / "absent")
+    assert site.ensure(check_mode=True, kubeconfig=absent, secrets=site.option()["secrets"] | {"kubeconfig": absent}).changed
+    assert site.files() == {}
+
+
 def test_git_sees_neither_store_nor_key(site: Site) -> None:
     site.ensure()
     site.settings = {"store": {"path": "elsewhere/saved"}}
