@@ -49,10 +49,6 @@
       ansible.builtin.include_tasks: tasks/renew.yml
       when: renew is defined
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
-      when: renew is defined
-
     - name: Ensure alerts know the certificates
       slipway.platform.k8s_apply:
         kubeconfig: "{{ slipway.kubeconfig }}"

@@ -75,3 +75,6 @@
   loop: "{{ __certificates_renewal.ours }}"
   loop_control:
     label: "{{ item.name | slipway.platform.printable }}"
+
+- name: Save the secrets and records
+  ansible.builtin.import_tasks: save.yml
