@@ -3,6 +3,7 @@
   ansible.builtin.import_playbook: ../../playbooks/teardown.yml
   vars:
     slipway_purge: true
+    save: false # the scenarios leave servers without backups, and a killed run leaves a cluster that can't save
 
 - name: Stop the simulated AWS
   hosts: localhost
