@@ -133,7 +133,8 @@ class Proof:
             done.append({"name": "interrupted", "status": _INTERRUPTED, "seconds": 0, "problem": ""})
             self.say("\nInterrupted: removing everything. To stop that, too, press Ctrl-C again; playbooks/teardown.yml then continues it.")
         finally:
-            removed = step("remove", "playbooks/teardown.yml", "--extra-vars", json.dumps({"confirm": found.environment}))
+            # A half-made environment may be unable to save, and must not stay and cost for that.
+            removed = step("remove", "playbooks/teardown.yml", "--extra-vars", json.dumps({"confirm": found.environment, "save": False}))
         if not removed:
             self.say(f"The removal failed: {found.environment} may still cost money. Run playbooks/teardown.yml -i {wanted.inventory} again.")
         return done

@@ -79,7 +79,7 @@ def leftovers(world: World) -> set[str]:
 
 def install(log: Path) -> list[Task]:
     """Replace the environment with a new one, built from nothing but the caches, in a run that nobody disturbs."""
-    done = run("playbooks/teardown.yml", slipway_purge=True)
+    done = run("playbooks/teardown.yml", slipway_purge=True, save=False)
     assert done.returncode == 0, done.stdout
     done = run(environ={"ANSIBLE_LOG_PATH": str(log), **SHOWN})
     assert done.returncode == 0, done.stdout
@@ -91,7 +91,7 @@ def test_killed_runs_lose_nothing_and_leave_nothing(tmp_path: Path) -> None:
     log = tmp_path / "log"
     undisturbed = install(log)
     expected, clean = objects(World()), leftovers(World())
-    assert run("playbooks/teardown.yml", slipway_purge=True).returncode == 0
+    assert run("playbooks/teardown.yml", slipway_purge=True, save=False).returncode == 0
 
     for kill in plan(undisturbed, log, seed):
         log.unlink(missing_ok=True)
