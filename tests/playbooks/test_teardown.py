@@ -100,7 +100,7 @@ def test_it_lists_asks_removes_and_ends_with_nothing_left(prod: Environment) -> 
 
 def test_a_cluster_that_nobody_reaches_holds_nothing_up(prod: Environment) -> None:
     prod.kube.faults.append(Fault("", "/", 503, {"kind": "Status", "message": "gone"}, times=10**6))
-    done = prod.teardown(confirm=prod.called, slipway_purge=True)
+    done = prod.teardown(confirm=prod.called, slipway_purge=True, save=False)  # such a cluster can't save its data first
     assert done.returncode == 0, done.stdout
     assert "not checked: the objects in cluster slipway-prod: " in plain(done.stdout)
     assert prod.left() == {}
