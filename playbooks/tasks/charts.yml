@@ -9,5 +9,5 @@
     charts_wanted: "{{ slipway.charts }}"
     charts_namespace: "{{ slipway.namespaces.charts }}"
     charts_client_namespaces: "{{ slipway.charts_clients }}"
-  when: slipway_charts is defined or (charts_result | default({})).charts | default([]) | length > 0 or 'charts' in slipway.run.keeping
+  when: slipway_charts is defined or (slipway.charts + (charts_result | default({})).charts | default([])) | length > 0 or 'charts' in slipway.run.keeping
   tags: charts

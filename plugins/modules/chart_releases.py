@@ -42,6 +42,9 @@ options:
         description: Take the release over if somebody else has installed it.
         type: bool
         default: false
+      unless_running:
+        description: Label selector for a Deployment of the program. If one exists that no shared release of the role made, the release is in RV(found).
+        type: str
   unlock_after:
     description:
       - Seconds after which a revision that is pending, or is being removed, counts as interrupted. The module then marks it as failed, and fails until then.
@@ -83,4 +86,15 @@ unlocked:
   type: list
   elements: str
   sample: [charts/cache]
+shared:
+  description: Releases that have O(wanted[].unless_running) or had it last, without those in RV(found). The role never removes them.
+  returned: success
+  type: list
+  elements: str
+  sample: [flux-system/flux]
+found:
+  description: Wanted releases whose program runs already, each with the object that shows it.
+  returned: success
+  type: dict
+  sample: {flux-system/flux: the Deployment flux-system/source-controller}
 """

@@ -3,6 +3,7 @@
 """The module ``chart_releases``.
 
 A release is ours if the role's list names it, unless the list has another time for its first revision: then somebody has installed it anew.
+A release is shared if the whole cluster uses its program. The list notes that, because the chart may have left the inventory when it matters.
 """
 
 from __future__ import annotations
@@ -18,21 +19,24 @@ from ansible_collections.slipway.platform.plugins.module_utils._clock import Clo
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 _CONFIG_MAP = BUILT_IN["", "v1", "ConfigMap"]
+_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
 _PENDING = ("pending-install", "pending-upgrade", "pending-rollback")
 
 
 @dataclass(frozen=True)
 class Result:
-    """``ours``: the time of the first revision by ``namespace/name``; "" if it is unknown."""
+    """``ours``: the time of the first revision by ``namespace/name``; "" if it is unknown. ``found``: what runs in place of a wanted release."""
 
     ours: dict[str, str] = field(default_factory=dict)
     unlocked: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    shared: list[str] = field(default_factory=list)
+    found: dict[str, str] = field(default_factory=dict)
 
     @property
     def changed(self) -> bool:
@@ -43,10 +47,16 @@ def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress,
     if check_mode and not Path(params["kubeconfig"]).exists():
         return Result()
     client = Client(connect(Path(params["kubeconfig"])))
-    known, wanted = _list(client, params["namespace"]), {f"{each['namespace']}/{each['name']}": each["adopt"] for each in params["wanted"]}
+    known, were_shared = _list(client, params["namespace"])
+    asked = {f"{each['namespace']}/{each['name']}": each for each in params["wanted"]}
+    wanted = {key: each["adopt"] for key, each in asked.items()}
     found = _found(client, params, {*known, *wanted})
     ours = [each for each in found if wanted.get(each.key) or _is_listed(each, known)]
     foreign = [each for each in found if each not in ours]
+    selectors = {key: each["unless_running"] for key, each in asked.items() if each["unless_running"]}
+    shared = {*selectors, *were_shared.difference(asked)}
+    running = dict(_running(client, selectors, shared.intersection(each.key for each in ours), foreign))
+    wanted = {key: adopt for key, adopt in wanted.items() if key not in running}
     # Helm can remove a pending release, but not upgrade it. kubernetes.core takes one that is being removed for absent.
     locked = [each for each in ours if each.status == "uninstalling" or (each.status in _PENDING and each.key in wanted)]
     locked = [] if params["unlock_after"] is None else locked
@@ -57,14 +67,30 @@ def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress,
     warnings = [f"the Helm release {each.key} was left {each.status}; this run marks that revision as failed, and goes on" for each in locked]
     warnings += [f"the Helm release {each.key} stays: somebody else has installed it anew" for each in foreign if each.key in known]
     # After `helm uninstall --keep-history`, the next installation begins a new release.
-    return Result({each.key: "" if each.status == "uninstalled" else each.installed for each in ours}, [each.key for each in locked], warnings)
+    times = {each.key: "" if each.status == "uninstalled" else each.installed for each in ours}
+    return Result(times, [each.key for each in locked], warnings, sorted(shared.difference(running)), running)
 
 
-def _list(client: Client, namespace: str) -> dict[str, str]:
-    """Read the role's list. A release has no time there until its installation has ended, and in the lists of earlier versions."""
+def _list(client: Client, namespace: str) -> tuple[dict[str, str], set[str]]:
+    """Read the role's list, and its shared releases. A release has no time there until its installation has ended, and in the lists of earlier versions."""
     data = (client.get(_CONFIG_MAP, namespace, "charts") or {}).get("data") or {}
     times = read_json(data.get("times", "{}"), f"times in the ConfigMap {namespace}/charts")
-    return {key: times.get(key, "") for key in data.get("installed", "").split()}
+    return {key: times.get(key, "") for key in data.get("installed", "").split()}, set(data.get("shared", "").split())
+
+
+def _running(client: Client, selectors: Mapping[str, str], ours: set[str], foreign: Iterable[Release]) -> Iterator[tuple[str, str]]:
+    """Yield the shared releases whose program was installed in another way, each with the sign of that. CRDs are no sign: they outlast their program."""
+    releases_of_others = {each.key for each in foreign if each.status != "uninstalled"}
+    for key, selector in selectors.items():
+        if key in releases_of_others:
+            yield key, f"the Helm release {key}"
+        elif key not in ours and (others := [each["metadata"] for each in client.find(_DEPLOYMENT, labels=selector) if _release_of(each) not in ours]):
+            yield key, f"the Deployment {others[0]['namespace']}/{others[0]['name']}"
+
+
+def _release_of(deployment: Object) -> str:
+    notes = deployment["metadata"].get("annotations") or {}
+    return f"{notes.get('meta.helm.sh/release-namespace')}/{notes.get('meta.helm.sh/release-name')}"
 
 
 def _is_listed(release: Release, known: Mapping[str, str]) -> bool:

@@ -1,29 +1,40 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Helm charts that a team wants beside its services (``slipway_charts``), as the role takes them."""
+"""Helm charts that a team wants beside its services, as the role takes them: those that options ask for, and ``slipway_charts``."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._charts import makers
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
 
-_KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt")
+_KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt", "unless_running", "install")
 # Helm accepts 53 characters, so that a chart can add its own to the names of objects.
 _NAME = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,51}[a-z0-9])?")
 _NAMESPACE = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?")
+
+ASKING: tuple[Callable[[Environment], Mapping[str, Mapping[str, Any]]], ...] = ()
+"""A function for each option that needs charts of ``makers.CHARTS``. It returns their values by the name of the release; none if the option is off."""
 
 
 def wanted(environment: Environment) -> list[dict[str, Any]]:
     """Return the charts, each with its namespace. Folders and archives of the project have absolute paths."""
     settings, default = environment.settings, environment.namespaces["charts"]
-    return [{**item, "namespace": item.get("namespace") or default, "chart": _reference(settings, item)} for item in _items(settings)]
+    asked, given = _asked(environment), _items(settings)
+    changes = {str(item.get("name")): item for item in given}
+    items = [_changed(item, changes.get(name, {})) for name, item in asked.items()] + [item for item in given if str(item.get("name")) not in asked]
+    return [
+        {key: item[key] for key in item if key != "install"} | {"namespace": item.get("namespace") or default, "chart": _reference(settings, item)}
+        for item in items
+        if item.get("install") is not False
+    ]
 
 
 def clients(environment: Environment) -> list[str]:
@@ -42,17 +53,43 @@ def files(settings: Settings) -> dict[str, str]:
 def mistakes(environment: Environment) -> Iterator[str]:
     """Yield a message for each mistake, with its place and a correction."""
     taken = {environment.settings.slipway_namespace, *environment.namespaces.values()} - {environment.namespaces["charts"]}
-    seen = set()
+    seen, asked = set(), _asked(environment)
     for index, item in enumerate(environment.settings.slipway_charts):
         if not isinstance(item, Mapping):
             yield f"slipway_charts[{index}] is {printable(str(item))}: write for example {{name: cache, chart: charts/cache}}"
             continue
         where = f"slipway_charts[{index}]" + (f" ({printable(str(item['name']))})" if item.get("name") else "")
-        yield from (f"{where}: {problem}" for problem in (*_form(item), *_version(item), *_place(item, taken)))
-        place = (str(item.get("namespace") or environment.namespaces["charts"]), str(item.get("name")))
+        name = str(item.get("name"))
+        whole = _changed(asked[name], item) if name in asked else item
+        yield from (f"{where}: {problem}" for problem in (*_form(whole), *_version(whole), *_place(whole, taken)))
+        place = ("" if name in asked else str(item.get("namespace") or environment.namespaces["charts"]), name)
         if place in seen:
             yield f"{where}: another chart has the same name: write a name of its own"
         seen.add(place)
+
+
+def _asked(environment: Environment) -> dict[str, dict[str, Any]]:
+    """Return the makers' charts that the options ask for, by name."""
+    values = {name: each for asks in ASKING for name, each in asks(environment).items()}
+    return {
+        name: {"name": name, "chart": each.chart, "repository": each.repository, "version": each.version, "namespace": each.namespace, "values": values[name]}
+        | ({"unless_running": each.running} if each.running else {})
+        for name, each in makers.CHARTS.items()
+        if name in values
+    }
+
+
+def _changed(chart: Mapping[str, Any], item: Mapping[str, Any]) -> dict[str, Any]:
+    """Lay an item of ``slipway_charts`` over a maker's chart. A mirror has the pinned version, too; a folder has its own."""
+    item = {key: value for key, value in item.items() if value is not None}
+    replaced = () if not item.get("chart") else ("repository", "version") if _is_local(item) else ("repository",)
+    return _merged({key: value for key, value in chart.items() if key not in replaced}, item)
+
+
+def _merged(ours: Mapping[str, Any], theirs: Mapping[str, Any]) -> dict[str, Any]:
+    """Merge as Helm does with files of values: mappings key by key, and all else as a whole."""
+    both = [key for key in theirs if isinstance(theirs[key], Mapping) and isinstance(ours.get(key), Mapping)]
+    return {**ours, **theirs, **{key: _merged(ours[key], theirs[key]) for key in both}}
 
 
 def _items(settings: Settings) -> list[Mapping[str, Any]]:
@@ -74,7 +111,11 @@ def _form(item: Mapping[str, Any]) -> Iterator[str]:
             yield f"unknown key {printable(str(key))}; {did_you_mean(str(key), _KEYS)}"
     if not _NAME.fullmatch(str(item.get("name") or "")):
         yield "name: write 1 to 53 of a-z, 0-9 and -, not beginning or ending with -"
-    if not item.get("chart"):
+    if not isinstance(item.get("install", False), bool):
+        yield "install: write true or false, without quotes"
+    if not item.get("chart") and str(item.get("name")) in makers.CHARTS:
+        yield "chart is missing, and no option of this environment asks for a chart of this name: switch the option on (docs/neighbours.md), or write a chart"
+    elif not item.get("chart"):
         yield "chart is missing: write a folder of your project, an address such as oci://registry.example.org/cache, or a name and its repository"
     if not isinstance(item.get("values") or {}, Mapping):
         yield "values: write a mapping, as in the chart's values.yaml"

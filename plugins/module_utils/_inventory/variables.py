@@ -42,7 +42,13 @@ _OF_PLAYBOOKS: Mapping[str, tuple[str, Option]] = {
     "slipway_services": ("Services, with the settings that differ from their C(score.yaml).", {"like": "_score.options.SERVICES.services"}),
     "slipway_secrets": ("Names of secrets, never values.", {"like": "secrets_wanted"}),
     "slipway_resources": ("Resources that exist already, such as a database.", {"like": "_score.options.SERVICES.resources"}),
-    "slipway_charts": ("Helm charts to install beside the services.", {"like": "charts_wanted"}),
+    "slipway_charts": (
+        "Helm charts to install beside the services. An item with the name of a chart that an option asks for changes that chart.",
+        {
+            "like": "charts_wanted",
+            "more": {"chart": {"required": False}, "install": {"type": "bool", "description": "Write V(false) to leave the chart out."}},
+        },
+    ),
     "slipway_tree": ("Folder for the manifests of a cluster that pulls them.", {"like": "_tree.options.OPTIONS.tree", "optional": True}),
     "slipway_login": (
         "OpenID Connect provider of the company, and the permissions of its groups.",

@@ -42,6 +42,12 @@ argument_specs:
             description: Take over a release of this name that somebody else has installed. It is then upgraded, and removed when it leaves the list.
             type: bool
             version_added: 0.1.0
+          unless_running:
+            description: >-
+              Label selector for a Deployment of a program that the whole cluster shares. If somebody else has installed it, the chart is left out.
+              Otherwise it is installed and upgraded, but never removed.
+            type: str
+            version_added: 0.1.0
       charts_namespace:
         description: Namespace of charts that name no other, and of the list of installed charts. Environments that share a cluster each need their own.
         type: str

@@ -10,11 +10,12 @@
 
 - name: Ensure the charts
   ansible.builtin.include_tasks: present.yml
-  when: (__charts_asked + __charts_known) | length > 0
+  when: (__charts_named + __charts_known) | length > 0
 
 - name: Return the role's result
   ansible.builtin.set_fact:
     charts_result:
       namespace: "{{ charts_namespace }}"
       charts: "{{ __charts_asked }}"
+      found: "{{ __charts_found }}"
       kept: "{{ __charts_kept }}"

@@ -45,7 +45,7 @@
         values: "{{ item.get('values') or {} }}" # without the key, item['values'] is the dictionary's method
         atomic: true
         timeout: "{{ charts_timeout }}s"
-      loop: "{{ charts_wanted }}"
+      loop: "{{ charts_wanted | zip(__charts_named) | selectattr(1, 'in', __charts_asked) | map('first') }}"
       loop_control:
         label: "{{ item.name }}"
 
@@ -82,6 +82,13 @@
       vars:
         __charts_listed: "{{ __charts_after.ours }}"
       when: not ansible_check_mode and __charts_after.ours != __charts_claimed
+
+- name: Name the shared charts that stay
+  ansible.builtin.debug:
+    msg: >-
+      {{ item }} stays, because others in the cluster may use it;
+      if none does, run `helm uninstall {{ item | split('/') | last }} --namespace {{ item | split('/') | first }}`
+  loop: "{{ __charts_unasked | difference(__charts_left) | sort }}"
 
 - name: Show the charts that would be installed
   ansible.builtin.debug:

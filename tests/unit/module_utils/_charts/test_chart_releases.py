@@ -111,3 +111,43 @@ def test_a_refusal_is_not_an_absent_release(cluster: Cluster) -> None:
 def test_the_role_takes_an_empty_namespace_for_its_own() -> None:
     wanted = [{"name": "a", "chart": "a"}, {"name": "b", "chart": "b", "namespace": None}, {"name": "c", "chart": "c", "namespace": "tools"}]
     assert variable("charts", "__charts_asked", charts_wanted=wanted) == ["charts/a", "charts/b", "tools/c"]
+
+
+SHARED = [MAIL[0] | {"unless_running": "app=mail"}]
+
+
+def deploy(cluster: Cluster, release: str = "") -> None:
+    notes = {"meta.helm.sh/release-namespace": "charts", "meta.helm.sh/release-name": release} if release else {}
+    metadata = {"name": "postfix", "namespace": "theirs", "labels": {"app": "mail"}, "annotations": notes}
+    cluster.api.put("/apis/apps/v1/namespaces/theirs/deployments/postfix", {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata})
+
+
+@pytest.mark.parametrize(("listed", "released", "runs"), list(itertools.product((False, True), repeat=3)))
+def test_a_shared_program_of_somebody_else_is_used_and_left_alone(cluster: Cluster, listed: bool, released: bool, runs: bool) -> None:
+    cluster.listing(**({"installed": "charts/mail", "shared": "charts/mail"} if listed else {}))
+    if released:
+        cluster.revision(1)
+    if runs:
+        deploy(cluster, "mail" if released else "")
+    theirs = (released or runs) and not (listed and released)
+    answer = cluster.ask(wanted=SHARED)
+    assert (list(answer["found"]), answer["shared"]) == ((["charts/mail"], []) if theirs else ([], ["charts/mail"]))
+
+
+def test_the_other_charts_of_a_shared_program_follow_our_first(cluster: Cluster) -> None:
+    cluster.listing(installed="charts/mail", shared="charts/mail")
+    cluster.revision(1)
+    deploy(cluster, "mail")
+    assert cluster.ask(wanted=[*SHARED, SHARED[0] | {"name": "filter"}])["found"] == {}
+
+
+def test_a_shared_release_is_not_removed_when_it_leaves_the_inventory(cluster: Cluster) -> None:
+    cluster.listing(installed="charts/mail", shared="charts/mail")
+    cluster.revision(1)
+    assert variable("charts", "__charts_left", charts_wanted=[], __charts_before=cluster.ask()) == []
+    assert variable("charts", "__charts_left", charts_wanted=[], __charts_before=cluster.ask(wanted=MAIL)) == ["charts/mail"]
+
+
+def test_a_refusal_is_not_an_absent_program(cluster: Cluster) -> None:
+    cluster.api.forbidden.add(("deployments", ""))
+    assert cluster.ask(wanted=SHARED)["failed"]

@@ -7,6 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._charts import makers
 from ansible_collections.slipway.platform.plugins.module_utils._environment import charts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
@@ -63,3 +64,28 @@ def test_two_charts_of_one_name_are_a_mistake() -> None:
     assert list(charts.mistakes(environment(item, item | {"namespace": "charts"}))) == [
         "slipway_charts[1] (cache): another chart has the same name: write a name of its own"
     ]
+
+
+@pytest.mark.parametrize(
+    ("item", "changed"),
+    [
+        ({}, {}),
+        ({"values": {"image": {"tag": "2"}, "args": ["b"]}}, {"values": {"image": {"name": "mail", "tag": "2"}, "args": ["b"]}}),
+        ({"repository": "https://mirror.example.org"}, {"repository": "https://mirror.example.org"}),
+        ({"chart": "oci://example.org/mail"}, {"chart": "oci://example.org/mail", "repository": None}),
+        ({"chart": "charts/mail"}, {"chart": "/project/charts/mail", "repository": None, "version": None}),
+        ({"version": "2.0.0", "namespace": "post", "values": None}, {"version": "2.0.0", "namespace": "post"}),
+        ({"install": False}, None),
+    ],
+)
+def test_an_item_changes_the_chart_that_an_option_asks_for(monkeypatch: pytest.MonkeyPatch, item: dict[str, Any], changed: dict[str, Any] | None) -> None:
+    values = {"image": {"name": "mail", "tag": "1"}, "args": ["a"]}
+    monkeypatch.setattr(makers, "CHARTS", {"mail": makers.Chart("https://example.org", "postfix", "1.0.0", "mail-system", "app=mail")})
+    monkeypatch.setattr(charts, "ASKING", ())
+    assert "no option of this environment asks for a chart of this name" in next(charts.mistakes(environment({"name": "mail"})))
+    monkeypatch.setattr(charts, "ASKING", (lambda _: {"mail": values},))
+    found = environment({"name": "mail", **item})
+    pinned = {"name": "mail", "chart": "postfix", "repository": "https://example.org", "version": "1.0.0", "namespace": "mail-system"}
+    expected = {key: value for key, value in {**pinned, "values": values, "unless_running": "app=mail", **(changed or {})}.items() if value}
+    assert charts.wanted(found) == ([] if changed is None else [expected])
+    assert list(charts.mistakes(found)) == []

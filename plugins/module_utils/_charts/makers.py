@@ -1,0 +1,26 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The charts of other makers that options of an inventory ask for, with their pinned versions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Chart:
+    """``namespace``: if empty, that of the environment's charts.
+
+    ``running``: a label selector for a Deployment of the program, if a cluster can have only one installation of it.
+    """
+
+    repository: str
+    chart: str
+    version: str
+    namespace: str = ""
+    running: str = ""
+
+
+CHARTS: Mapping[str, Chart] = {}
+"""By the name of the release, in the order of installation."""
