@@ -103,6 +103,12 @@ stack-test: machine ## observe an environment with a real Prometheus, Alertmanag
 	@pytest --numprocesses=0 tests/existing_stack $(ARGS)
 	@ansible-playbook playbooks/teardown.yml -i tests/existing_stack/hosts.yml
 
+# If a test fails, the environment stays for a look at it.
+.PHONY: neighbours-test
+neighbours-test: machine ## work with the real Vault, Flux, Flagger, external-dns, Velero, Istio and a team's gateway, or with one: ARGS="-k test_flux"; not part of make test
+	@pytest --numprocesses=0 tests/neighbours $(ARGS)
+	@ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+
 .PHONY: page-test
 page-test: ## open the pages about runs and environments, and the start page, in a browser, which is installed first; not part of make test
 	@scripts/bootstrap browser

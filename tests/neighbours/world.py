@@ -1,0 +1,93 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The environment of `make neighbours-test`, and the real programs of its neighbours."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from contextlib import contextmanager
+from functools import cached_property
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
+from ansible_collections.slipway.platform.plugins.module_utils._go import go
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from support.go import program
+from support.playbooks import ansible_playbook
+from support.tree import CHECKOUT
+
+HERE = Path(__file__).parent
+# One module, so that Kubernetes' libraries are compiled once. Flagger needs older ones.
+PROGRAMS = {
+    "source-controller": "github.com/fluxcd/source-controller",
+    "kustomize-controller": "github.com/fluxcd/kustomize-controller",
+    "flagger": "github.com/fluxcd/flagger/cmd/flagger",
+    "loadtester": "github.com/fluxcd/flagger/cmd/loadtester",
+    "external-dns": "sigs.k8s.io/external-dns",
+    "velero": "github.com/vmware-tanzu/velero/cmd/velero",
+    "velero-plugin-for-aws": "github.com/vmware-tanzu/velero-plugin-for-aws/velero-plugin-for-aws",
+}
+
+
+def _pins(package: str) -> Path:
+    return HERE / ("flagger" if package.startswith("github.com/fluxcd/flagger") else "programs")
+
+
+class World:
+    inventory = HERE / "hosts.yml"
+    state = CHECKOUT / ".slipway/neighbours"
+    kubeconfig = state / "kubeconfig"
+
+    @cached_property
+    def client(self) -> Client:
+        return Client(connect(self.kubeconfig))
+
+    def run(self, *arguments, **extra):
+        """Run a playbook with these arguments and extra variables. Its output stays in last.log."""
+        done = ansible_playbook("-i", self.inventory, *arguments, extra=extra, seconds=1800)
+        self.state.mkdir(parents=True, exist_ok=True)
+        (self.state / "last.log").write_text(done.stdout)
+        return done
+
+    def succeed(self, *arguments, **extra) -> str:
+        done = self.run(*arguments, **extra)
+        assert done.returncode == 0, done.stdout[-6000:]
+        return done.stdout
+
+    def result(self, role: str):
+        return json.loads((self.state / f"results/{role}_result.json").read_text())[f"{role}_result"]
+
+    def apply(self, manifest) -> None:
+        self.client.apply(self.client.kind(manifest["apiVersion"], manifest["kind"]), manifest, force=True)
+
+    def find(self, api: str, kind: str, namespace: str | None = None, labels: str = ""):
+        found = self.client.kind(api, kind)
+        return self.client.find(found, namespace, labels) if found else []
+
+    @staticmethod
+    def program(name: str) -> Path:
+        return program(_pins(PROGRAMS[name]), name, PROGRAMS[name])
+
+    @staticmethod
+    def module_folder(module: str) -> Path:
+        """Return the files of a program's Go module, such as its CRDs and its chart."""
+        return go.module_folder(go.find(_artifacts.cache_dir()), _pins(module), module)
+
+    @contextmanager
+    def process(self, argv, **environ):
+        """Run a program against the cluster, without the user's settings. Its output goes to <program>.log in the state folder."""
+        own = {"PATH": os.environ["PATH"], "HOME": str(self.state), "KUBECONFIG": str(self.kubeconfig), "AWS_EC2_METADATA_DISABLED": "true"}
+        with (self.state / f"{Path(argv[0]).name}.log").open("w") as log:
+            started = subprocess.Popen(list(map(str, argv)), env=own | environ, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        try:
+            yield started
+        finally:
+            started.terminate()
+            try:
+                started.wait(20)
+            except subprocess.TimeoutExpired:
+                started.kill()
+                started.wait()
