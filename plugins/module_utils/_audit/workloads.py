@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet", "Pod")
 
@@ -49,9 +50,7 @@ class Workload:
 
     @property
     def template(self) -> Object:
-        if self.kind == "Pod":
-            return self.object
-        return dig(self.object, "spec", "jobTemplate", "spec", "template") if self.kind == "CronJob" else dig(self.object, "spec", "template")
+        return pod_of(self.object) or {}
 
     @property
     def labels(self) -> dict[str, str]:

@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import MANAGER, Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._limits import ADMITTED, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
@@ -62,8 +63,7 @@ def images_in(objects: Iterable[Object]) -> list[str]:
     """Return the images of the pods that these objects start, each once."""
     found = []
     for each in objects:
-        spec = each.get("spec") or {}
-        spec = ((spec.get("jobTemplate") or each).get("spec") or {}).get("template", {}).get("spec") or spec
+        spec = (pod_of(each) or {}).get("spec") or {}
         found += [one["image"] for part in ("initContainers", "containers") for one in spec.get(part) or ()]
         found += [one["image"]["reference"] for one in spec.get("volumes") or () if "image" in one]
     return list(dict.fromkeys(found))

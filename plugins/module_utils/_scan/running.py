@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import De
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import listing
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest, Reference
 
 _KINDS = (
@@ -66,11 +67,9 @@ def targets(objects: Iterable[tuple[str, Object]]) -> list[Target]:
 
 def _images(value: Object) -> Iterator[tuple[str, str]]:
     """Yield the name of each image, and the ID that a node reports for it, or ""."""
-    status, spec = value.get("status") or {}, value.get("spec") or {}
+    status, spec = value.get("status") or {}, (pod_of(value) or {}).get("spec") or {}
     if status.get("phase") in ("Succeeded", "Failed"):
         return
-    for inner in ("jobTemplate", "template"):
-        spec = spec[inner].get("spec") or {} if inner in spec else spec
     for containers, statuses in _LISTS.items():
         ids = {each["name"]: each.get("imageID") or "" for each in status.get(statuses) or ()}
         yield from ((each["image"], ids.get(each["name"], "")) for each in spec.get(containers) or () if each.get("image"))
