@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._document.variable import known
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 
 NAME = "slipway_backups"
@@ -187,7 +187,7 @@ class Given:
 
 def read(value: Any, environment: str, project_dir: Path) -> Settings:
     """Convert ``slipway_backups``. Raise ``InvalidInput`` with the place of the first mistake, and its correction."""
-    given = _known(value, VARIABLE, NAME)
+    given = known(value, VARIABLE, NAME)
     store = _store(given["store"], environment, project_dir)
     objectives = Objectives(**{name: period(text, f"{NAME}.objectives.{name}") for name, text in given["objectives"].items()})
     keep = _days(given["keep"], f"{NAME}.keep")
@@ -236,24 +236,6 @@ def _days(text: str, where: str) -> timedelta:
     if span.seconds or span.days > 36500:
         raise InvalidInput(f"{where} is {text!r}: write whole days or weeks, at most 100 years, such as 14d")
     return span
-
-
-def _known(value: Any, option: Mapping[str, Any], where: str) -> Any:
-    """Return a value with all keys of its option. Refuse other keys: a misspelt one would leave data less protected than its owner believes."""
-    if option["type"] == "dict" and isinstance(value, Mapping | None):
-        options = option["options"]
-        for name in value or ():
-            if name not in options:
-                raise InvalidInput(f"{where} has no key {name!r}; {did_you_mean(str(name), options)}")
-        return {name: _known((value or {}).get(name), each, f"{where}.{name}") for name, each in options.items()}
-    if option["type"] == "list" and isinstance(value, list | tuple | None):
-        return [_known(each, {**option, "type": option["elements"]}, where) for each in value or ()]
-    if option["type"] in ("int", "bool") and (value is None or (isinstance(value, int) and isinstance(value, bool) == (option["type"] == "bool"))):
-        return value
-    if option["type"] == "str" and isinstance(value, str | int | None) and not isinstance(value, bool):
-        return option.get("default", "") if value is None else str(value)
-    form = {"dict": "a mapping of names to values", "list": "a list", "str": "a text", "int": "a number", "bool": "true or false"}[option["type"]]
-    raise InvalidInput(f"{where} has the wrong type: write {form}")
 
 
 def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Folder | Bucket:
