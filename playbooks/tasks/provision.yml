@@ -76,6 +76,9 @@
 - name: Ensure the charts
   ansible.builtin.import_tasks: charts.yml
 
+- name: Ensure the schedules of Velero
+  ansible.builtin.import_tasks: velero.yml
+
 - name: Ensure metrics, logs and alerts
   ansible.builtin.import_tasks: observability.yml
 

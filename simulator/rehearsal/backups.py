@@ -22,7 +22,7 @@ def variables(around: Path, region: str, account: str) -> dict[str, Any]:
     given = json.loads((around / "backups.json").read_text())
     if not given or not isinstance(given, dict):
         return {}
-    ours = {name: value for name, value in given.items() if name != "registry"}
+    ours = {name: value for name, value in given.items() if name not in ("registry", "velero")}
     if standby := (given.get("standby") or {}).get("region"):
         region = standby
         ours |= {"registry": {"host": f"{account}.dkr.ecr.{standby}.amazonaws.com/backups"}} if given.get("registry") else {}

@@ -59,6 +59,15 @@
     namespace: "{{ slipway.namespaces.observability }}"
   when: __teardown.reached and observability_grafana.namespace | default('') | length > 0
 
+- name: Remove the schedules from Velero's namespace
+  ansible.builtin.include_role:
+    name: slipway.platform.backup
+    tasks_from: velero
+  vars:
+    backup_home: "{{ __teardown_home }}"
+    backup_settings: {}
+  when: __teardown.reached and slipway.velero.wanted
+
 - name: Remove the environment from the cluster
   slipway.platform.k8s_absent:
     kubeconfig: "{{ __teardown_kubeconfig }}"

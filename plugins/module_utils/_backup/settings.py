@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
@@ -47,11 +47,21 @@ VARIABLE: dict[str, Any] = {
             "options": _texts("namespace", "claim", "dispensable", "service") | {"user": {"type": "int"}, "may_be_empty": {"type": "bool"}},
         },
         "registry": {"type": "dict", "options": _texts("host", "ca_file", "auth_file", "profile")},
+        "velero": {
+            "type": "dict",
+            "options": {
+                "namespaces": {"type": "list", "elements": "str"},
+                "rpo": {"type": "str", "default": "1d"},
+                "secrets": {"type": "bool"},
+                "store": {"type": "dict", "options": _texts("bucket", "prefix", "region", "endpoint", "ca_file", "credentials")},
+            },
+        },
     },
 }
 """The keys of ``slipway_backups``."""
 
 _SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
+_LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _REGION = (r"[a-z]{2,4}(-[a-z]+)+-[0-9]+", "a region of AWS, such as eu-west-1")
 _FORMS = {
     "bucket": (r"[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]", "a name of 3 to 63 small letters, digits, dots and hyphens, without s3://"),
@@ -90,6 +100,8 @@ class Bucket:
     endpoint: str = ""
     ca_file: Path | None = None
     credentials: str = ""
+    setting: str = field(default=f"{NAME}.store", compare=False)
+    """The bucket's place in the inventory, for messages."""
 
     @property
     def location(self) -> str:
@@ -137,6 +149,16 @@ class Claim:
 
 
 @dataclass(frozen=True)
+class Velero:
+    """``bucket``: with the prefix that only this environment's Velero uses. ``namespaces``: besides those of charts."""
+
+    bucket: Bucket
+    rpo: timedelta
+    namespaces: tuple[str, ...] = ()
+    secrets: bool = False
+
+
+@dataclass(frozen=True)
 class Settings:
     """``recipients``: files with public keys, each named after its person. ``skip_start``: services that a drill does not start."""
 
@@ -149,6 +171,7 @@ class Settings:
     skip_start: tuple[str, ...] = ()
     registry: Registry | None = None
     standby_zones: tuple[str, ...] = ()
+    velero: Velero | None = None
 
 
 @dataclass(frozen=True)
@@ -157,6 +180,7 @@ class Given:
 
     ``kubeconfig``: empty until there is a cluster. ``embedded``: the name of the embedded cluster, or empty. ``eks``: the same for EKS.
     ``secrets``: the option ``store`` of own secrets. ``key``: the file with a person's private key, or empty. ``image``: empty until it is built.
+    ``velero_namespace``: that of Velero's chart.
     """
 
     settings: Settings
@@ -171,6 +195,7 @@ class Given:
     secrets: Mapping[str, Any] = field(default_factory=dict)
     key: str = ""
     image: str = ""
+    velero_namespace: str = "velero"
 
     @classmethod
     def of(cls, option: Mapping[str, Any]) -> Given:
@@ -197,14 +222,27 @@ def read(value: Any, environment: str, project_dir: Path) -> Settings:
     region = standby and _formed(standby, _REGION, f"{NAME}.standby.region")
     form = (f"{region}[a-z]", f"{NAME}.standby.region and a letter, such as eu-west-1a")
     zones = tuple(_formed(each, form, f"a zone of {NAME}.standby.zones") for each in given["standby"]["zones"])
-    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]), _registry(given, project_dir), zones)
+    velero = None if (value or {}).get("velero") is None else _velero(given["velero"], store, environment, project_dir)
+    return Settings(store, recipients, keep, objectives, region, claims, tuple(given["drill"]["skip_start"]), _registry(given, project_dir), zones, velero)
+
+
+def _velero(given: Mapping[str, Any], store: Folder | Bucket, environment: str, project_dir: Path) -> Velero:
+    where = f"{NAME}.velero"
+    if any(given["store"].values()):
+        store = _bucket(dict.fromkeys(VARIABLE["options"]["store"]["options"], "") | given["store"], project_dir, f"{where}.store")
+    if isinstance(store, Folder):
+        raise InvalidInput(f"{where} needs a bucket, because Velero can't write to a folder: add store: {{bucket: ..., endpoint: ..., credentials: ...}} to it")
+    form = (_LABEL, "the name of a namespace, without *")
+    namespaces = tuple(_formed(each, form, f"an entry of {where}.namespaces") for each in given["namespaces"])
+    # Velero refuses a place with folders of others, and deletes only below its own prefix.
+    prefix = "/".join(filter(None, (store.prefix, "velero", environment)))
+    return Velero(replace(store, prefix=prefix), period(given["rpo"], f"{where}.rpo"), namespaces, bool(given["secrets"]))
 
 
 def _claim(claim: Claim, where: str) -> Claim:
-    label = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
-    _formed(claim.namespace, (label, "the namespace of the claim, as kubectl get pvc -A shows it"), f"{where}.namespace")
+    _formed(claim.namespace, (_LABEL, "the namespace of the claim, as kubectl get pvc -A shows it"), f"{where}.namespace")
     _formed(claim.claim, (r"[a-z0-9*][a-z0-9.*-]{0,252}", "the name of the claim, or a pattern such as data-search-*"), f"{where}.claim")
-    _formed(claim.service or "none", (label, "the name by which restore.yml finds the claim, such as search"), f"{where}.service")
+    _formed(claim.service or "none", (_LABEL, "the name by which restore.yml finds the claim, such as search"), f"{where}.service")
     if claim.dispensable and (claim.dispensable.strip().lower() in ("", "true", "false", "yes", "no") or claim.user is not None or claim.may_be_empty):
         raise InvalidInput(f"{where}.dispensable: write the reason why the data may be lost, without user and may_be_empty; to save the claim, remove it")
     if not 0 <= (claim.user or 0) < 2**31:
@@ -248,7 +286,11 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
         return Folder(_path(given["path"] or f"{FOLDER}/{environment}", project_dir, f"{where}.path").resolve())
     if given["path"]:
         raise InvalidInput(f"{where} has both path and bucket: remove one. For a folder in the bucket, write prefix")
-    texts = {name: given[name] and _formed(given[name], form, f"{where}.{name}") for name, form in _FORMS.items()}
+    return _bucket(given, project_dir, where)
+
+
+def _bucket(given: Mapping[str, str], project_dir: Path, where: str) -> Bucket:
+    texts = {name: _formed(given[name], form, f"{where}.{name}") if given[name] or name == "bucket" else "" for name, form in _FORMS.items()}
     endpoint = given["endpoint"] and _endpoint(given, where)
     return Bucket(
         name=texts.pop("bucket"),
@@ -257,6 +299,7 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
         lock=_days(given["lock"], f"{where}.lock") if given["lock"] else None,
         endpoint=endpoint,
         ca_file=_path(given["ca_file"], project_dir, f"{where}.ca_file") if given["ca_file"] else None,
+        setting=where,
         **texts,
     )
 
@@ -274,7 +317,7 @@ def _endpoint(given: Mapping[str, str], where: str) -> str:
     text = given["endpoint"].removesuffix("/")
     found = re.fullmatch(r"https://[A-Za-z0-9][A-Za-z0-9.-]*(?::([1-9][0-9]{0,4}))?", text)
     if not found or int(found[1] or 443) > 65535:  # the text is not quoted, because it may contain a login
-        reason = ", because pgBackRest speaks no plain HTTP" if urlsplit(text[:8]).scheme == "http" else ""
+        reason = ", because pgBackRest speaks no plain HTTP" if urlsplit(text[:8]).scheme == "http" and where == f"{NAME}.store" else ""
         raise InvalidInput(f"{where}.endpoint: write https://HOST or https://HOST:PORT, without login and path{reason}")
     if not given["credentials"]:
         raise InvalidInput(f"{where}.endpoint needs credentials: write the name of a secret, such as backup-store")

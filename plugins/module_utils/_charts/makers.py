@@ -22,5 +22,10 @@ class Chart:
     running: str = ""
 
 
-CHARTS: Mapping[str, Chart] = {}
+CHARTS: Mapping[str, Chart] = {
+    "velero": Chart("https://vmware-tanzu.github.io/helm-charts", "velero", "12.1.0", "velero", "component=velero"),
+}
 """By the name of the release, in the order of installation."""
+
+VELERO_ACCOUNT = "slipway-velero"
+"""The service account that our values give to Velero's server."""

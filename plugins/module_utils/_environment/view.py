@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     machine,
     sleep,
     stack,
+    velero,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
@@ -53,6 +54,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
         "sleep": sleep.view(environment),
         "standby_region": settings.standby_region,
+        "velero": velero.view(environment),
         "saves_files": _saves_files(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
@@ -75,6 +77,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     settings = environment.settings
     mistakes = [*checks.mistakes(settings), *checks.taken(environment), *charts.mistakes(environment), *machine.mistakes(settings, run, platform.machine())]
     mistakes += stack.mistakes(environment)
+    mistakes += velero.mistakes(environment)
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),
@@ -188,6 +191,7 @@ def _backups(environment: Environment, key: str) -> dict[str, Any]:
         "secrets": _secret_store(environment),
         "key": key,
         "image": environment.results.of("backup").get("image", ""),
+        "velero_namespace": velero.namespace(settings),
     }
 
 

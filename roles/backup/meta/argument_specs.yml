@@ -68,6 +68,28 @@ argument_specs:
       backup_settings: *settings
       backup_history: *history
       backup_new_store: *new_store
+  velero:
+    short_description: Give Velero a location and schedules
+    description:
+      - Runs after the charts, and adds C(velero) to C(backup_result). Removes the objects if the settings lack C(velero).
+    options:
+      backup_settings: *settings
+      backup_home:
+        description: The cluster and its namespace for the environment's state, as C(kubeconfig), C(namespace) and C(environment).
+        type: dict
+        required: true
+        version_added: 0.1.0
+      backup_chart_namespaces:
+        description: Namespaces of charts, which Velero saves.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.1.0
+      backup_velero_required:
+        description: Fail if Velero is missing or can't use its location. Otherwise, only warn.
+        type: bool
+        default: true
+        version_added: 0.1.0
   absent:
     short_description: Remove an environment's access to its store from AWS
     description:

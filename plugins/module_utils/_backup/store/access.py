@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Bucket
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Bucket
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import folder, identity, places
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, cluster
@@ -181,9 +181,9 @@ def authority(bucket: Bucket) -> str:
     try:
         text = read_text(bucket.ca_file, CERTIFICATES, "replace")
     except OSError as error:
-        raise InvalidInput(f"{NAME}.store.ca_file: {bucket.ca_file} can't be read: {error.strerror}") from None
+        raise InvalidInput(f"{bucket.setting}.ca_file: {bucket.ca_file} can't be read: {error.strerror}") from None
     if "BEGIN CERTIFICATE" not in text or "PRIVATE KEY" in text:
-        raise InvalidInput(f"{NAME}.store.ca_file: {bucket.ca_file} must have certificates in PEM, and no private key")
+        raise InvalidInput(f"{bucket.setting}.ca_file: {bucket.ca_file} must have certificates in PEM, and no private key")
     return text
 
 

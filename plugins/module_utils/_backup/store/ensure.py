@@ -87,6 +87,8 @@ def check(given: Given, new_store: bool, check_mode: bool, progress: Progress) -
 def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) -> Plan:
     """Read all, and write nothing. ``new_store``: go on although the store is not the one that the cluster remembers."""
     people = _people(given, check_mode, progress)
+    if (velero := given.settings.velero) and velero.bucket.credentials:
+        places.login(given, velero.bucket.credentials, progress)
     place, memory = places.of(given, progress), store.remembered(given)
     expected, options = replace(memory, location="") if new_store else memory, dict[str, Any]()
     try:
@@ -127,6 +129,8 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
     changes += [*wrapped, *began]
     if isinstance(settings.store, Folder) and store.cluster(given):
         changes += [f"mount it in {node}" for node in folder.mount(given.embedded, settings.store.path, made.id, check_mode)]
+    if settings.velero and not settings.velero.bucket.credentials and identity.ensure_for_velero(given, settings.velero.bucket, check_mode, progress):
+        changes.append("give Velero an identity in AWS")  # before its chart, because a pod gets it only at its start
     gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, keys.GENERATED})
     warnings = [f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"] if gone else []
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
@@ -148,15 +152,12 @@ def leave(given: Given, check_mode: bool, progress: Progress) -> bool:
 def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, list[str]]:
     """Check the settings against their environment, and return the public keys of each recipient."""
     where = given.settings.store
+    if given.settings.velero:
+        _check_bucket(given, given.settings.velero.bucket)
     if isinstance(where, Bucket):
-        if not where.credentials and not given.eks:
-            raise InvalidInput(
-                f"{NAME}.store needs credentials, because only pods on EKS have an identity in AWS: write the name of a secret (docs/backups.md)"
-            )
+        _check_bucket(given, where)
         if not given.settings.recipients and not check_mode:  # a first look at the plan and its cost needs no key
             raise InvalidInput(_NOBODY)
-        if where.ca_file:
-            access.authority(where)
     elif not given.embedded:
         raise InvalidInput(f"{NAME}.store is a folder of this machine, which only the embedded cluster can reach: write bucket, and region or endpoint")
     elif given.state_dir and any(where.path.is_relative_to(each.resolve()) for each in (Path(given.state_dir), given.project_dir / ".slipway")):
@@ -164,6 +165,13 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, lis
     elif not given.settings.recipients:
         return {keys.GENERATED: [keys.public(where.key_file, progress)]} if where.key_file.exists() else {}
     return keys.recipients(given.settings.recipients)
+
+
+def _check_bucket(given: Given, where: Bucket) -> None:
+    if not where.credentials and not given.eks:
+        raise InvalidInput(f"{where.setting} needs credentials, because only pods on EKS have an identity in AWS: write the name of a secret (docs/backups.md)")
+    if where.ca_file:
+        access.authority(where)
 
 
 def _make_folder(where: Folder | Bucket) -> None:

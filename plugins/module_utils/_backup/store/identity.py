@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.iam import e
 from ansible_collections.slipway.platform.plugins.module_utils._aws.iam.options import Request, Role
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Bucket, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import bucket
+from ansible_collections.slipway.platform.plugins.module_utils._charts.makers import VELERO_ACCOUNT
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 AGENT = {"to": [{"ipBlock": {"cidr": "169.254.170.23/32"}}], "ports": [{"port": 80, "protocol": "TCP"}]}
@@ -28,16 +29,26 @@ def ensure(given: Given, namespace: str, read_only: bool, check_mode: bool, prog
     """Ensure a role, and its association with the service account of a namespace. Return whether that changed anything."""
     where, aws = given.settings.store, _aws(given, progress)
     assert isinstance(where, Bucket)
+    return _ensure(aws, given, _role(given, read_only), bucket.of_pods(where, aws.partition, read_only), namespace, account(read_only), check_mode)
+
+
+def ensure_for_velero(given: Given, where: Bucket, check_mode: bool, progress: Progress) -> bool:
+    """Ensure a role that reaches only Velero's prefix. The service account is that of our values, so a team's own Velero keeps its identity."""
+    aws = _aws(given, progress)
+    return _ensure(aws, given, _role_of_velero(given), bucket.of_pods(where, aws.partition, False, "*"), given.velero_namespace, VELERO_ACCOUNT, check_mode)
+
+
+def _ensure(aws: Aws, given: Given, name: str, statements: Sequence[bucket.Statement], namespace: str, service_account: str, check_mode: bool) -> bool:
     trust = {"Effect": "Allow", "Principal": {"Service": "pods.eks.amazonaws.com"}, "Action": ["sts:AssumeRole", "sts:TagSession"]}
     role = Role(
-        name=_role(given, read_only),
+        name=name,
         trust=bucket.policy([trust | {"Condition": {"StringEquals": {"aws:SourceAccount": given.aws["account"]}}}]),
         managed_policies=(),
-        inline_policies={"store": bucket.policy(bucket.of_pods(where, aws.partition, read_only))},
+        inline_policies={"store": bucket.policy(statements)},
         tags=given.secrets["tags"],
     )
     made = roles.ensure(aws, Request((role,)), check_mode)
-    wanted = {"namespace": namespace, "service_account": account(read_only), "role_arn": made.roles.get(role.name, {}).get("arn") or role.name}
+    wanted = {"namespace": namespace, "service_account": service_account, "role_arn": made.roles.get(role.name, {}).get("arn") or role.name}
     associated = _associate(aws, given, [wanted | {"target_role_arn": None, "session_tags": None}], check_mode)
     if associated and not check_mode:
         aws.clock.sleep(_SETTLE_SECONDS)
@@ -45,10 +56,11 @@ def ensure(given: Given, namespace: str, read_only: bool, check_mode: bool, prog
 
 
 def remove(given: Given, check_mode: bool, progress: Progress) -> bool:
-    """Remove all associations and both roles. Return whether there were any."""
+    """Remove all associations and roles. Return whether there were any."""
     aws = _aws(given, progress)
     associated = _associate(aws, given, [], check_mode)
-    return roles.ensure(aws, Request(tuple(Role(_role(given, each)) for each in (False, True)), absent=True), check_mode).changed or associated
+    names = (_role(given, False), _role(given, True), _role_of_velero(given))
+    return roles.ensure(aws, Request(tuple(map(Role, names)), absent=True), check_mode).changed or associated
 
 
 def _associate(aws: Aws, given: Given, associations: Sequence[dict[str, Any]], check_mode: bool) -> bool:
@@ -60,6 +72,10 @@ def _associate(aws: Aws, given: Given, associations: Sequence[dict[str, Any]], c
 
 def _role(given: Given, read_only: bool) -> str:
     return f"slipway-{given.environment}-backups" + ("-read" if read_only else "")
+
+
+def _role_of_velero(given: Given) -> str:
+    return f"slipway-{given.environment}-velero-backups"
 
 
 def _aws(given: Given, progress: Progress) -> Aws:

@@ -48,7 +48,7 @@ def of(given: Given, progress: Progress) -> Place:
     store = given.settings.store
     if isinstance(store, Folder):
         return InFolder(store)
-    return InBucket(store, owner_profile(store) or given.aws.get("profile", ""), _login(given, store.credentials, progress) if store.credentials else None)
+    return InBucket(store, owner_profile(store) or given.aws.get("profile", ""), login(given, store.credentials, progress) if store.credentials else None)
 
 
 def full(location: str, detail: str) -> Conflict:
@@ -67,7 +67,7 @@ class Login:
     token: str = field(default="", repr=False)
 
 
-def _login(given: Given, name: str, progress: Progress) -> Login:
+def login(given: Given, name: str, progress: Progress) -> Login:
     text = stores.value(given.secrets, name, progress)
     found = re.fullmatch(r"([!-9;-~]+):([!-~]+)", (text or "").strip())
     if not found:

@@ -101,6 +101,11 @@ def test_pods_get_an_identity_that_teardown_removes(site: Site, account: aws.Aws
     reads = iam.get_role_policy(RoleName="slipway-shop-backups-read", PolicyName="store")["PolicyDocument"]["Statement"][1]
     assert reads["Action"] == ["s3:GetObject"]
     assert len(cloud.eks.list_pod_identity_associations(clusterName="shop")["associations"]) == 2
+    site.settings["velero"] = {}
+    assert [site.ensure().changes for _ in range(2)] == [["give Velero an identity in AWS"], []]
+    writes = iam.get_role_policy(RoleName="slipway-shop-velero-backups", PolicyName="store")["PolicyDocument"]["Statement"][1]
+    assert writes["Resource"] == f"arn:aws:s3:::{BUCKET}/velero/shop/*"
+    assert len(cloud.eks.list_pod_identity_associations(clusterName="shop", namespace="velero", serviceAccount="slipway-velero")["associations"]) == 1
     secrets = site.option()["secrets"] | {"provider": "aws", "region": account.region, "profile": "", "prefix": "slipway/shop"}
     site.ensure(secrets=secrets, key=str(site.project / "ada"))
     assert site.opened(secrets=secrets).password == opened.password
