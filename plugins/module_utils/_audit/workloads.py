@@ -50,7 +50,7 @@ class Workload:
 
     @property
     def template(self) -> Object:
-        return pod_of(self.object) or {}
+        return pod_of(self.object | {"kind": self.kind}) or {}
 
     @property
     def labels(self) -> dict[str, str]:

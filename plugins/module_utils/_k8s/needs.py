@@ -108,9 +108,9 @@ def _ends(item: Object) -> bool:
 
 def pod_of(manifest: Object) -> Object | None:
     """Return the pod or the pod template of an object, if it has one."""
-    spec = manifest.get("spec") or {}
-    if manifest.get("kind", "Pod" if "containers" in spec else "") == "Pod":  # the items of a list have no kind
+    if manifest["kind"] == "Pod":
         return manifest
+    spec = manifest.get("spec") or {}
     template = ((spec.get("jobTemplate") or {}).get("spec") or spec).get("template")
     return template if isinstance(template, dict) else None
 

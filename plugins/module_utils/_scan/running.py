@@ -56,7 +56,7 @@ def targets(objects: Iterable[tuple[str, Object]]) -> list[Target]:
     """Return each image once. ``objects``: pods and workloads with their kinds. A tag stands for the digests that its pods run, if it has any."""
     users: dict[str, dict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
     for kind, each in objects:
-        for name, running in _images(each):
+        for name, running in _images(each | {"kind": kind}):
             users[name][running].add(_user(kind, each))
     found: dict[tuple[str, Reference | None, str], set[str]] = defaultdict(set)
     for name, by_id in users.items():
