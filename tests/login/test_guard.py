@@ -176,6 +176,17 @@ def test_groups_and_claims_alone_decide_and_the_headers_stay_small(tmp_path: Pat
                 assert "cookie" not in heard
 
 
+def test_other_spellings_of_the_logins_headers_do_not_reach_the_service(tmp_path: Path) -> None:
+    names = ("User", "Groups", "Email", "Preferred-Username", "Preferred.Username")
+    sent = {f"X{first}Forwarded{second}{name}": "planted" for first in "-_." for second in "-_." for name in names}
+    with guarding(tmp_path, "", lambda _: login.saying(tmp_path / "login", {"sub": "bo"})) as service:
+        browser = service.browser()
+        browser.follow(service.url)
+        heard = json.loads(browser.open(service.url, headers=sent | {"X_Cart": "7"}).text)
+    assert (heard["x-forwarded-user"], heard["x_cart"]) == ("bo", "7")
+    assert "planted" not in heard.values()
+
+
 def test_a_service_gets_its_own_cookies(tmp_path: Path) -> None:
     with guarding(tmp_path, "", lambda _: login.saying(tmp_path / "login", {"sub": "bo"})) as service:
         browser = service.browser()

@@ -14,8 +14,10 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/oauth2-proxy/oauth2-proxy/v7/pkg/apis/sessions"
 	"github.com/oauth2-proxy/oauth2-proxy/v7/pkg/logger"
@@ -124,6 +126,20 @@ func withoutCookies(own string, service http.Handler) http.Handler {
 		request.Header.Del("Cookie")
 		if len(kept) > 0 {
 			request.Header.Set("Cookie", strings.Join(kept, "; "))
+		}
+		service.ServeHTTP(answer, request)
+	})
+}
+
+var identity = regexp.MustCompile(`(?i)^x[^a-z0-9]forwarded[^a-z0-9](user|groups|email|preferred[^a-z0-9]username)$`)
+
+// withoutAliases removes headers such as X.Forwarded.User, which PHP reads as X-Forwarded-User. Not every gateway removes them.
+func withoutAliases(service http.Handler) http.Handler {
+	return http.HandlerFunc(func(answer http.ResponseWriter, request *http.Request) {
+		for name := range request.Header {
+			if identity.MatchString(name) && strings.ContainsFunc(name, func(sign rune) bool { return sign != '-' && !unicode.IsLetter(sign) }) {
+				delete(request.Header, name)
+			}
 		}
 		service.ServeHTTP(answer, request)
 	})

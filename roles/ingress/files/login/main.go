@@ -32,7 +32,7 @@ func main() {
 	proxy, err := NewOAuthProxy(settings, func(string) bool { return true }) // any mail address will do, and none
 	must(err)
 	proxy.provider = guard{proxy.provider, required}
-	proxy.upstreamProxy = withoutCookies(settings.Cookie.Name, proxy.upstreamProxy)
+	proxy.upstreamProxy = withoutAliases(withoutCookies(settings.Cookie.Name, proxy.upstreamProxy))
 	must(proxy.Start())
 }
 
