@@ -160,8 +160,15 @@ def _condition(name: str) -> Callable[[Object], Verdict]:
 
 
 def _route(live: Object) -> Verdict:
-    parents = (live.get("status") or {}).get("parents") or []
-    if len({str(p.get("parentRef")) for p in parents}) < len(live["spec"].get("parentRefs") or []):
+    """Ask only the gateways that the route names: after it has left one, that status may stay for ever."""
+    wanted, own = live["spec"].get("parentRefs") or [], live["metadata"].get("namespace")
+
+    def same(named: Object, told: Object) -> bool:
+        sections = {each.get("sectionName") for each in (named, told)} - {None}
+        return len({(each.get("namespace") or own, each.get("name")) for each in (named, told)}) == 1 and len(sections) < 2
+
+    parents = [each for each in (live.get("status") or {}).get("parents") or [] if any(same(named, each.get("parentRef") or {}) for named in wanted)]
+    if len({str(p.get("parentRef")) for p in parents}) < len(wanted):
         return Verdict("waiting", "no gateway has accepted it", "no gateway")
     for parent in parents:
         for name in ("Accepted", "ResolvedRefs"):

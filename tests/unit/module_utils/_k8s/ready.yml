@@ -216,6 +216,19 @@
     metadata: {name: r, generation: 1}
     spec: {parentRefs: [{name: g}]}
     status: {parents: []}
+- name: a route that has moved to another gateway
+  state: ready
+  object:
+    apiVersion: gateway.networking.k8s.io/v1
+    kind: HTTPRoute
+    metadata: {name: r, generation: 2}
+    spec: {parentRefs: [{name: g, namespace: theirs}]}
+    status:
+      parents:
+        - parentRef: {name: g, namespace: ours}
+          conditions: [{type: Accepted, status: "True", observedGeneration: 1}, {type: ResolvedRefs, status: "True", observedGeneration: 1}]
+        - parentRef: {name: g, namespace: theirs}
+          conditions: [{type: Accepted, status: "True", observedGeneration: 2}, {type: ResolvedRefs, status: "True", observedGeneration: 2}]
 - name: a route to nothing
   state: waiting
   reason: "condition ResolvedRefs is not true (BackendNotFound: service hello not found)"
