@@ -46,6 +46,7 @@ action_groups:
     - cluster_access
     - cost_info
     - evidence
+    - gateway_info
     - gateway_load_balancer_info
     - k8s_absent
     - k8s_apply

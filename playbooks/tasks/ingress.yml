@@ -7,6 +7,7 @@
     ingress_kubeconfig: "{{ slipway.kubeconfig }}"
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
     ingress_hostnames: "{{ slipway.hosts }}"
+    ingress_addresses: "{{ slipway.gateway.addresses }}"
     ingress_routes: "{{ slipway.route_limits }}"
     ingress_records: "{{ __slipway_records | default('add') }}"
     ingress_tls_dir: "{{ slipway_state_dir }}/tls"

@@ -43,6 +43,13 @@
 - name: Read the services
   ansible.builtin.import_tasks: score.yml
 
+# If the cluster does not answer yet, the role ingress checks it later. A rollback must never wait for it.
+- name: Check the team's gateway
+  ansible.builtin.include_tasks:
+    file: gateway.yml
+    apply: {tags: always}
+  when: ingress_provider == 'existing' and slipway.gateway.kubeconfig | length > 0 and __slipway_lease.held | default(true) and not rollback | default(false) | bool
+
 - name: Check that every secret has a value
   slipway.platform.own_secret_info:
     store: "{{ slipway.secret_store }}"

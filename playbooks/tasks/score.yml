@@ -8,4 +8,5 @@
     login_secret: "{{ slipway.login_secret }}"
     resources: "{{ slipway_resources | default([]) }}"
     released: "{{ (release_result | default({})).services | default({}) }}"
+    gateway: "{{ __slipway_gateway.found | default(omit) }}"
   register: __slipway_score

@@ -47,6 +47,10 @@ options:
         C(elasticloadbalancing:DescribeTargetGroups) and C(elasticloadbalancing:DescribeTargetHealth).
     type: dict
     default: {}
+  routed_seconds:
+    description: Seconds until the gateway follows a route that it has accepted. Defaults to 2, and with O(load_balancer) to 20.
+    type: float
+    version_added: 0.1.0
   ca_file:
     description: CA certificates for requests through the gateway.
     type: path

@@ -28,6 +28,10 @@ options:
       Name of the secret of the company's login for services. If it is empty, services that ask for a login are a mistake. Without it, the module does not
       know the inventory, and returns no secrets for them.
     type: str
+  gateway:
+    description: A team's own gateway, as C(found) of M(slipway.platform.gateway_info). A service that asks for more than it can do is a mistake.
+    type: dict
+    version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.score
   - slipway.platform.controller

@@ -40,15 +40,19 @@ def sources(environment: Environment) -> dict[str, Any]:
         "aws": [*({**each, **access} for each in of_roles("aws")), *settings.certificates_aws],
         "own": [{"path": settings.slipway_state_dir}],
         "ca_file": settings.certificates_ca_file or _authority(environment),
-        # An existing registry may have an authority of its own, beside that of the gateway.
-        "more_ca_files": [path] if settings.registry_provider == "existing" and (path := environment.results.of("registry").get("ca_file")) else [],
+        # An existing registry or gateway may have an authority of its own.
+        "more_ca_files": [
+            path
+            for role in ("registry", "ingress")
+            if getattr(settings, f"{role}_provider") == "existing" and (path := environment.results.of(role).get("ca_file"))
+        ],
     }
 
 
 def _authority(environment: Environment) -> str:
     """Return the authority to trust besides the system's: the local one, or that of an existing registry. A gateway with ACME needs none."""
     gateway, registry = (environment.results.of(role).get("ca_file") or "" for role in ("ingress", "registry"))
-    return str(registry if environment.gateway_by_acme else gateway or registry)
+    return str(registry if environment.gateway_by_acme or environment.settings.has_gateway else gateway or registry)
 
 
 @dataclass(frozen=True)
@@ -89,6 +93,7 @@ class Renewal:
             "inside the cluster: kubeadm and the kubelets": settings.cluster_provider == "kind",
             f"registry: {authority}": settings.registry_provider == "local",
             f"gateway: {acme if settings.ingress_issuer == 'acme' else authority}": settings.ingress_provider == "local",
+            "gateway: its owner; Slipway only checks the certificate": settings.has_gateway,
             f"PostgreSQL: {authority}": settings.postgres_provider == "local",
             "certificates imported into ACM: their owner, whose files are imported": bool(settings.certificates_acm),
         }

@@ -42,7 +42,8 @@ def clients(environment: Environment) -> list[str]:
     """Return the namespaces whose pods may connect to those of charts."""
     names = environment.namespaces
     agents = [f"{names['observability']}-agents"] if environment.settings.has_stack else []  # a chart may be the Loki that they send to
-    return [environment.settings.slipway_namespace, names["ingress"], names["observability"], *agents]
+    own = environment.results.of("ingress").get("namespace") if environment.settings.has_gateway else ""
+    return [environment.settings.slipway_namespace, own or names["ingress"], names["observability"], *agents]
 
 
 def files(settings: Settings) -> dict[str, str]:

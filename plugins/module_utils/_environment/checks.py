@@ -26,6 +26,7 @@ _NEEDED_BY = {
     ("postgres_provider", "rds"): _ACCOUNT,
     ("secrets_provider", "aws"): (*_ACCOUNT, "eks_name"),
     ("ingress_provider", "aws"): (*_ACCOUNT, "ingress_aws"),
+    ("ingress_provider", "existing"): ("ingress_gateway",),
 }
 
 
@@ -164,7 +165,7 @@ def _sharing(settings: Settings) -> Iterator[str]:
     if not namespace.endswith(f"-{settings.slipway_environment}"):
         yield (f"slipway_namespace is {namespace}, {others}: they would replace each other's services; write {namespace}-{settings.slipway_environment}")
     # In front of an existing cluster, a team's load balancer can lead to other ports for each environment.
-    if settings.ingress_provider != "aws" and (settings.ingress_provider, settings.cluster_provider) != ("local", "existing"):
+    if settings.ingress_provider not in ("aws", "existing") and (settings.ingress_provider, settings.cluster_provider) != ("local", "existing"):
         yield (
             f"ingress_provider is {settings.ingress_provider}, {others}: their gateways would use the same ports on its nodes; "
             "write aws, or give each environment a cluster of its own"

@@ -81,6 +81,11 @@ class Environment:
         return {part: name + suffix for part, name in _NAMESPACES.items()} | ({"observability": chosen} if chosen else {})
 
     @property
+    def own_namespaces(self) -> dict[str, str]:
+        """``namespaces`` without that of the gateway if it is a team's own, which may have the same name."""
+        return {part: name for part, name in self.namespaces.items() if part != "ingress" or not self.settings.has_gateway}
+
+    @property
     def network(self) -> Mapping[str, Any]:
         """The network for a database of RDS: VPC, subnets, and the address ranges at which pods reach it."""
         if self.settings.cluster_provider != "eks":
@@ -242,7 +247,7 @@ class Environment:
         if settings.cluster_provider != "existing" and not settings.shares_cluster:
             return []
         used = {"backup": settings.slipway_backups, "operator": settings.secrets_provider == "aws"}
-        parts = ["ingress", "postgres", *self.servers, *(part for part, reason in used.items() if reason)]
+        parts = [*([] if settings.has_gateway else ["ingress"]), "postgres", *self.servers, *(part for part, reason in used.items() if reason)]
         charts = [item.get("namespace") or self.namespaces["charts"] for item in settings.slipway_charts if isinstance(item, Mapping)]
         names = [settings.slipway_namespace, *map(self.namespaces.__getitem__, parts), *charts, *settings.observability_more_namespaces]
         return list(dict.fromkeys(map(str, names)))
@@ -262,7 +267,7 @@ class Environment:
         if settings.cluster_provider != "eks":
             return {}
         tags = {"slipway:environment": settings.cluster_environment, "slipway:cluster": settings.eks_name, **settings.aws_tags}
-        used = [name for part, name in self.namespaces.items() if part != "backup" or settings.slipway_backups]
+        used = [name for part, name in self.own_namespaces.items() if part != "backup" or settings.slipway_backups]
         own = [settings.slipway_namespace, *used] if settings.shares_cluster else []
         network = (self.cluster.get("vpc") or {}).get("cidr")
         nodes = {"storage_class": self.cluster.get("storage_class", ""), "grows": settings.eks_nodes == "auto", "cidrs": [network] if network else []}

@@ -30,7 +30,7 @@ def home(settings: Settings) -> dict[str, Any]:
         "cluster": settings.eks_name if provider == "eks" else f"slipway-{settings.local_name}",
         "api_port": settings.kind_api_port,
         "aws": {"account_id": settings.aws_account_id, "region": settings.aws_region, "profile": settings.aws_profile},
-        "paths": {name: getattr(settings, name) for name in _PATHS},
+        "paths": {name: getattr(settings, name) for name in (*_PATHS, *(["gateway_ca_file"] if settings.gateway_ca_file else []))},
     }
 
 

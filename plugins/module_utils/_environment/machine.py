@@ -30,6 +30,7 @@ def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, 
     home = Path(environ.get("HOME") or "/")
     caches, data = (Path(environ.get(name) or home / below) for name, below in (("XDG_CACHE_HOME", ".cache"), ("XDG_DATA_HOME", ".local/share")))
     files = {name: getattr(settings, name) for (kind, provider), names in _FILES.items() if getattr(settings, kind) == provider for name in names}
+    files |= {"ingress_gateway.ca_file": settings.gateway_ca_file} if settings.gateway_ca_file else {}
     return {
         "root": here,
         "programs": PROGRAMS if here else {},

@@ -18,7 +18,7 @@ PROVIDERS: Mapping[str, tuple[str, ...]] = {
     "registry_provider": ("local", "ecr", "existing"),
     "postgres_provider": ("local", "rds"),
     "secrets_provider": ("local", "aws"),
-    "ingress_provider": ("local", "aws", "openshift"),
+    "ingress_provider": ("local", "aws", "openshift", "existing"),
 }
 
 PROFILES = ("off", "minimal", "full")
@@ -82,6 +82,7 @@ class Settings:
     eks_zones: Sequence[str] = ()
     eks_nodes: str = "auto"
     ingress_aws: Mapping[str, Any] = field(default_factory=dict)
+    ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
     ingress_acme: Mapping[str, Any] = field(default_factory=dict)
     postgres_name: str = ""
@@ -159,6 +160,15 @@ class Settings:
     def has_stack(self) -> bool:
         """Whether a team's own Prometheus reads the metrics."""
         return self.profile != "off" and self.observer == "existing"
+
+    @property
+    def has_gateway(self) -> bool:
+        """Whether a team's own Gateway serves the routes."""
+        return self.ingress_provider == "existing"
+
+    @property
+    def gateway_ca_file(self) -> str:
+        return str(self.ingress_gateway.get("ca_file") or "") if self.has_gateway else ""
 
     @property
     def on_aws(self) -> bool:

@@ -71,7 +71,7 @@ class Teardown:
     @property
     def namespaces(self) -> list[str]:
         """Namespaces in the order of their removal: services before the roles that they depend on."""
-        roles = self.environment.namespaces
+        roles = self.environment.own_namespaces
         return [self.environment.settings.slipway_namespace, f"{roles['observability']}-agents", *roles.values()]
 
     @property

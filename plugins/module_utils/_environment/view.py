@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     charts,
     checks,
     closing,
+    gateway,
     home,
     login,
     machine,
@@ -49,6 +50,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_images(environment),
         **_resources(environment),
         **_services(environment),
+        "gateway": gateway.view(environment, run),
         **_charts(environment),
         **_observability(environment),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
@@ -78,6 +80,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     mistakes = [*checks.mistakes(settings), *checks.taken(environment), *charts.mistakes(environment), *machine.mistakes(settings, run, platform.machine())]
     mistakes += stack.mistakes(environment)
     mistakes += velero.mistakes(environment)
+    mistakes += gateway.mistakes(settings)
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),

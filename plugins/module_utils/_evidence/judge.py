@@ -204,7 +204,7 @@ class Observed:
     """Requests with a random id, and the seconds until metrics and logs showed them; None: never.
 
     ``has_logs``: any line of the service's pods is stored; None: there is no store to ask. ``invented``: lines were found for an id that nobody sent.
-    ``down``: the service's targets that can't be read. ``balanced``: a load balancer passes the requests, and only CloudWatch has their number.
+    ``down``: the service's targets that can't be read. ``balanced``: a load balancer or a team's gateway passes the requests, which the metrics then lack.
     ``counted_after`` then counts until the metrics showed the service's pods.
     """
 

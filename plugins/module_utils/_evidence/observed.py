@@ -22,7 +22,7 @@ CLAIM = "its metrics count every request, its logs can be searched, and its trac
 BALANCED_CLAIM = "its pods have metrics, and its logs can be searched"
 NOT_TRIED = "not tried, because it needs a service with a route, and the role observability (observability_profile: minimal)"
 _NO_JAEGER = "; traces were not searched, because observability_jaeger is not set"
-_BALANCED = "; they were neither counted nor traced: only CloudWatch has the load balancer's figures, and it starts no trace"
+_BALANCED = "; they were neither counted nor traced: Slipway gets no figures and no spans from a load balancer or a team's own gateway"
 REQUESTS = 20
 # Metrics are read every 15 seconds, and a query leaves out the last few.
 COUNTED_SECONDS = 60.0
@@ -76,7 +76,7 @@ def check(
 
 
 def is_balanced(result: Mapping[str, Any]) -> bool:
-    """Tell whether a load balancer outside the cluster passes the requests. ``result``: that of the role observability."""
+    """Tell whether a load balancer outside the cluster, or a team's own gateway, passes the requests. ``result``: that of the role observability."""
     return bool(result.get("balanced"))
 
 

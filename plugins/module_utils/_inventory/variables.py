@@ -113,6 +113,7 @@ _OF_PLAYBOOKS: Mapping[str, tuple[str, Option]] = {
 _INNER: Mapping[str, Option] = {
     "eks_nodegroups": {"like": "_aws.eks.options.EKS_NODEGROUP.nodegroups"},
     "eks_addons": {"like": "_aws.eks.options.EKS_ADDON.addons", "more": {"policies": _TEXTS, "service_account": _TEXT}},
+    "ingress_gateway": {"like": "_gateway.options.OPTIONS.gateway", "optional": True},
     "ingress_acme": {"more": {"challenge": {"like": "_acme.options.OPTIONS.challenge"}}},
     **{
         f"observability_{name}": {"like": f"_observability.options.OBSERVABILITY_STACK_INFO.{name}"}

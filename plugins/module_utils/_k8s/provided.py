@@ -87,10 +87,10 @@ def hostnames(client: Client, namespaces: Sequence[str], gateway_namespace: str,
     return sorted(needed if served is None else {name for name in served for host in needed if _covers([name], host)})
 
 
-def _served(client: Client, namespace: str) -> set[str] | None:
-    """Return the names in the certificates of a namespace's gateways; None if they are unknown."""
+def _served(client: Client, namespace: str, only: Collection[str] = ()) -> set[str] | None:
+    """Return the names in the certificates of a namespace's gateways, or ``only`` of these; None if they are unknown."""
     names: set[str] = set()
-    gateways = client.find(_GATEWAY, namespace, optional=True)
+    gateways = [each for each in client.find(_GATEWAY, namespace, optional=True) if not only or each["metadata"]["name"] in only]
     for gateway in gateways:
         noted = (gateway["metadata"].get("annotations") or {}).get(HOSTNAMES)
         references = [each for listener in gateway["spec"]["listeners"] for each in (listener.get("tls") or {}).get("certificateRefs") or ()]
@@ -161,5 +161,5 @@ def _lacking_hosts(client: Client, namespace: str, wanted: Needs, running: Needs
     parents = [parent for m in wanted.manifests if m["kind"] == "HTTPRoute" for parent in m["spec"].get("parentRefs") or ()]
     for place in sorted({parent.get("namespace") or namespace for parent in parents}):
         hosts = sorted(wanted.hosts(place) - running.hosts(place))
-        if hosts and (served := _served(client, place)) is not None:
+        if hosts and (served := _served(client, place, {parent["name"] for parent in parents})) is not None:
             yield from (f"the host name {host}" for host in hosts if not _covers(served, host))

@@ -110,8 +110,8 @@ def _of_objectives(scene: inputs.Scene) -> list[str]:
     names = [service.name for service in scene.services if service.objectives and service.routes]
     if names and not scrape.counts_requests(scene):
         found.append(
-            f"the objectives of {', '.join(names)} have no alerts, and their dashboards show no requests: no gateway in the cluster counts them. "
-            "Behind a load balancer of AWS, observability_provider: aws has alarms for them"
+            f"the objectives of {', '.join(names)} have no alerts, and their dashboards show no requests: no gateway in the cluster counts them for Slipway. "
+            "Behind a load balancer of AWS, observability_provider: aws has alarms for them; behind your own gateway, write rules on the service's metrics"
         )
     return found
 

@@ -76,9 +76,18 @@ def verdict(traffic: Traffic | None, monitoring: Metrics | None, stage: Stage, n
     """Judge the new version by its responses since its users came, and by the service's own queries. While it rests, ``good`` lets them return."""
     if stage.doubt and stage.resting:
         return _rest(traffic, stage, stage.doubt, now)
-    measured, requests = _responses(traffic, stage, now) if traffic else (Verdict(UNKNOWN, _NO_METRICS), 0.0)
+    measured, requests = _responses(traffic, stage, now) if traffic else _uncounted(monitoring, stage, now)
     sampled = requests >= stage.strategy.requests and now >= stage.warm
     return worst([measured, *(queries.verdict(monitoring, query, stage.strategy.service, sampled, now >= stage.due) for query in stage.strategy.queries)])
+
+
+def _uncounted(monitoring: Metrics | None, stage: Stage, now: float) -> tuple[Verdict, float]:
+    """Leave the verdict to the service's own queries where no gateway counts the requests. The time of a step then stands for its requests."""
+    if monitoring is None or not stage.strategy.queries:
+        return Verdict(UNKNOWN, _NO_METRICS), 0.0
+    if now < stage.due:
+        return Verdict(HOLD, "its own queries judge it at the end of the step"), 0.0
+    return Verdict(GOOD, "its own queries kept their bounds; no gateway counts its requests"), math.inf
 
 
 def _responses(traffic: Traffic, stage: Stage, now: float) -> tuple[Verdict, float]:

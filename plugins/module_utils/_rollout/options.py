@@ -15,6 +15,7 @@ OPTIONS: dict[str, Any] = {
     "only": {"type": "list", "elements": "str", "default": []},
     "monitoring": {"type": "dict", "default": {}},
     "load_balancer": {"type": "dict", "default": {}},
+    "routed_seconds": {"type": "float"},
     "ca_file": {"type": "path"},
     "word": {"type": "str", "choices": ["pause", "resume", "abort", "full"]},
     "by": {"type": "str", "default": ""},

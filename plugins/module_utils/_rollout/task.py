@@ -207,6 +207,7 @@ def _world(client: Client, params: Mapping[str, Any], progress: Progress) -> Wor
     traffic = _traffic(client, params, monitoring, progress)
     records = Records(params["environment"], params["signer"], params["registry"]) if params["signer"] else None
     routed, cookie = (_BALANCER_SECONDS, sticky.balancer_api(client)) if isinstance(traffic, LoadBalancer) else (_GATEWAY_SECONDS, sticky.GATEWAY)
+    routed = params.get("routed_seconds") or routed
     load, rejected = partial(_load, ca_file), partial(refusals, params["rejections"])
     return World(cluster, traffic, monitoring, records, ca_file, time.time, progress, load, routed, rejected, cookie)
 
@@ -220,7 +221,7 @@ def _traffic(client: Client, params: Mapping[str, Any], monitoring: Metrics | No
 
 
 def _has_gateway(params: Mapping[str, Any]) -> bool:
-    """Tell whether the metrics should have the gateway's figures. AWS' load balancer and OpenShift's router give them none."""
+    """Tell whether the metrics should have the gateway's figures. AWS' load balancer, OpenShift's router and a team's own gateway give them none."""
     return any(target["job"] == GATEWAY for target in params["monitoring"].get("targets") or ())
 
 

@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._document.validator import deviations
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._gateway.listeners import Listener
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.values import host, label_name, label_value
 from ansible_collections.slipway.platform.plugins.module_utils._score import defaults, quantity, reading, schedule
 from ansible_collections.slipway.platform.plugins.module_utils._score.schema import AUTOSCALING, HOST, OVERRIDES, VARIABLE, VARIABLE_TEXT
@@ -103,6 +104,14 @@ class Gateway:
     provider: str = ""
     limits: tuple[Values, ...] = ()
     """The limits of single routes that Traefik was given."""
+    listeners: tuple[Listener, ...] = ()
+    features: tuple[str, ...] = ()
+    ignore: tuple[str, ...] = ()
+    """These three describe a team's own gateway (enforced.py)."""
+
+    @property
+    def foreign(self) -> bool:
+        return self.provider == "existing"
 
     @property
     def suffix(self) -> str:
@@ -316,6 +325,9 @@ def gateway(value: Values | None) -> Gateway | None:
         value.get("provider") == "openshift",
         value.get("provider") or "",
         tuple(value.get("routes") or ()),
+        tuple(Listener(**each) for each in target.get("listeners") or ()),
+        tuple(value.get("features") or ()),
+        tuple(value.get("ignore") or ()),
     )
 
 

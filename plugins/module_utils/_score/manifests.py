@@ -9,7 +9,18 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._score import claims, configuration, inputs, login, render, rollout, routing, stand_ins, validate
+from ansible_collections.slipway.platform.plugins.module_utils._score import (
+    claims,
+    configuration,
+    enforced,
+    inputs,
+    login,
+    render,
+    rollout,
+    routing,
+    stand_ins,
+    validate,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._score.provided import parse
 
@@ -76,6 +87,8 @@ def render_request(request: Request) -> Rendered:
         found = render.contexts(workloads, services, stand_ins.complete(environment, found))
     for context in found:
         context.check_variables()
+    if not request.stand_ins:  # provisioning reads the gateway again
+        enforced.check(found)
     found, warnings = claims.assign(found, claims.existing(request.existing, request.namespace, workloads))
     definitions = render.render_all(found, settings, request.namespace_objects)
     strategies = [each for each in map(rollout.strategy, found) if each]

@@ -80,4 +80,5 @@ SCORE_INFO: dict[str, Any] = {
     **SERVICES,
     "domain": {"type": "str", "default": "localhost"},
     "login_secret": {"type": "str", "no_log": False},  # the name of a secret
+    "gateway": {"type": "dict"},
 }

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._score import login, quantity
+from ansible_collections.slipway.platform.plugins.module_utils._score import enforced, login, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._score.context import Context, Manifest, Route
 from ansible_collections.slipway.platform.plugins.module_utils._score.workload import LOGIN_PORT
 
@@ -34,12 +34,12 @@ def routes(context: Context) -> list[Manifest]:
             "metadata": context.metadata(f"{context.name}-{route.resource}"),
             "spec": {
                 "hostnames": [route.host],
-                "parentRefs": [{"name": gateway.name, "namespace": gateway.namespace, "sectionName": gateway.section}],
+                "parentRefs": [{"name": gateway.name, "namespace": gateway.namespace, "sectionName": enforced.section(context, route)}],
                 "rules": [
                     {
                         "backendRefs": [{"name": context.name, "port": LOGIN_PORT if login.guard(context) else route.port.number}],
                         "matches": [{"path": {"type": "PathPrefix", "value": route.path}}],
-                        "timeouts": {"request": f"{route.seconds}s"},
+                        **({} if enforced.lack(context, enforced.TIMEOUT) else {"timeouts": {"request": f"{route.seconds}s"}}),
                     }
                 ],
             },

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import In
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._score import (
     acceptance,
+    enforced,
     inputs,
     own_secrets,
     pod,
@@ -58,17 +59,20 @@ def gather(
     provided: Sequence[Mapping[str, Any]] | None = None,
     login_secret: str | None = None,
     released: sharing.Released = None,
+    gateway: Mapping[str, Any] | None = None,
 ) -> Info:
     """Read and validate every score.yaml. Raise ``InvalidInput`` with the problems of all files.
 
     ``provided``: the resources of the inventory. ``login_secret``: the name of the secret of the company's login; "" if the environment has none.
-    None means that the inventory is unknown: what only it can answer is left open.
+    None means that the inventory is unknown: what only it can answer is left open. ``gateway``: a team's own, as ``gateway_info`` found it.
     """
     found, environment = read(items, namespace, domain, project, provided, released)
     if provided is not None:
         for context in found:
             context.check_variables()
             rollout.strategy(context)  # refuses one that can't work
+    if gateway:
+        enforced.check([dataclasses.replace(context, gateway=inputs.gateway(gateway)) for context in found])
     if login_secret == "":
         _without_login(found)
     stand_ins.rehearse(found, environment)

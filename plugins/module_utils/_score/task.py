@@ -16,7 +16,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 
 def score_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Info:
     project = Path(params["project_dir"])
-    info = gather(params["services"], params["namespace"], params["domain"], project, params["resources"], params["login_secret"], params["released"])
+    inventory = (params["resources"], params["login_secret"], params["released"], params["gateway"])
+    info = gather(params["services"], params["namespace"], params["domain"], project, *inventory)
     for line in processes.next_runs(info.services, utc_now()) if check_mode else ():
         progress(line)
     return info

@@ -2,6 +2,8 @@
 ingress_provider: local
 ingress_state: present
 ingress_balancers: []
+ingress_gateway: {}
+ingress_addresses: []
 ingress_tls_dir: ""
 ingress_registry: {}
 ingress_route_namespaces: []

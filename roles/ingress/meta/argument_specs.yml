@@ -10,14 +10,15 @@ argument_specs:
         type: str
         description: >-
           Type of gateway. V(local) is Traefik in the cluster; V(aws) is an Application Load Balancer, created by EKS Auto Mode or the AWS Load Balancer
-          Controller; V(openshift) is the router that every OpenShift cluster has, so that the role creates nothing.
-        choices: [local, aws, openshift]
+          Controller; V(openshift) is the router that every OpenShift cluster has, and V(existing) is your own Gateway, in O(ingress_gateway).
+          For these two, the role creates nothing.
+        choices: [local, aws, openshift, existing]
         default: local
       ingress_state: &state
         type: str
         description: >-
           Whether the gateway should exist. For V(aws), V(absent) removes the DNS records first, then the gateway with its load balancer, then the
-          certificate. Records that now point elsewhere are kept. A V(local) gateway is removed with its namespace.
+          certificate. Records that now point elsewhere are kept. A V(local) gateway is removed with its namespace. An V(existing) one stays.
         choices: [present, absent]
         default: present
       ingress_balancers:
@@ -25,6 +26,19 @@ argument_specs:
         elements: str
         description: DNS names of load balancers whose records O(ingress_state=absent) removes, in addition to those that the cluster reports.
         default: []
+      ingress_gateway:
+        type: dict
+        description: Gateway to attach the routes to, for V(existing). The keys are those of the option C(gateway) of the module gateway_info.
+        default: {}
+        version_added: 0.1.0
+      ingress_addresses:
+        type: list
+        elements: dict
+        description: >-
+          Routes that an V(existing) gateway must be able to serve, each with C(namespace), C(host) and C(path). Defaults to each of O(ingress_hostnames) in
+          each of O(ingress_route_namespaces).
+        default: []
+        version_added: 0.1.0
       ingress_kubeconfig:
         type: path
         required: true

@@ -133,6 +133,22 @@ __ingress_results:
     address: {}
     certificates:
       endpoints: "{{ lookup('slipway.platform.template', 'endpoints.yml.j2') | from_yaml }}"
+  # gateway_info finds the other keys.
+  existing:
+    http_port: 80
+    issuer: existing
+    certificate: {certificate_file: "", dns: "{{ ingress_hostnames }}", not_before: "", not_after: "", serial: "", sha256: ""}
+    image: ""
+    gateway_api_version: v1
+    address: {}
+    # A controller may accept a route well before its proxies follow it.
+    routed_seconds: "{{ 20 if ingress_gateway.cidrs | default([]) else 10 }}"
+    certificates:
+      endpoints: "{{ lookup('slipway.platform.template', 'endpoints.yml.j2') | from_yaml }}"
+
+# -- with a team's own gateway
+
+__ingress_addresses: "{{ lookup('slipway.platform.template', 'addresses.yml.j2') | from_yaml }}"
 
 # -- on AWS
 

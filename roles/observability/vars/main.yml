@@ -298,6 +298,8 @@ __observability_otlp:
   pod_labels: "{{ __observability_labels.otlp }}"
 
 __observability_url: "https://{{ observability_hostname }}:{{ observability_gateway.https_port }}/"
+# Whether the requests pass a gateway whose figures the metrics lack.
+__observability_uncounted: "{{ observability_gateway.cidrs | default([]) | length > 0 or observability_gateway.provider | default('') == 'existing' }}"
 __observability_result_of:
   absent: &nothing {profile: "off"}
   aws/absent: *nothing
@@ -306,7 +308,7 @@ __observability_result_of:
     namespace: "{{ observability_namespace }}"
     environment: "{{ observability_environment }}"
     stack: "{{ __observability_stack.addresses }}"
-    balanced: "{{ observability_gateway.cidrs | default([]) | length > 0 }}"
+    balanced: "{{ __observability_uncounted }}"
     otlp: "{{ __observability_otlp if 'otlp' in __observability_running else {} }}"
     targets: "{{ __observability_config.targets }}"
     image: "{{ __observability_references.observability }}"
@@ -329,7 +331,7 @@ __observability_result_of:
     login: {username: "{{ __observability_user }}", namespace: "{{ observability_store_namespace }}", secret: "{{ __observability_secret }}"}
     otlp: "{{ __observability_otlp }}"
     targets: "{{ __observability_config.targets }}"
-    balanced: "{{ observability_gateway.cidrs | default([]) | length > 0 }}"
+    balanced: "{{ __observability_uncounted }}"
     image: "{{ __observability_references.observability }}"
     backups:
       - {name: metrics, namespace: "{{ observability_namespace }}", claim: data-metrics-0, dispensable: metrics expire and no service needs them}

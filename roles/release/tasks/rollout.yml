@@ -15,6 +15,7 @@
     only: "{{ release_only }}"
     monitoring: "{{ release_monitoring }}"
     load_balancer: "{{ {'arn': (release_gateway.address | default({})).arn | default(''), 'profile': release_aws_profile} }}"
+    routed_seconds: "{{ release_gateway.routed_seconds | default(omit) }}"
     ca_file: "{{ release_gateway.ca_file | default(omit, true) }}"
     word: "{{ release_rollout | default(omit, true) }}"
     by: "{{ release_rollout_by }}"

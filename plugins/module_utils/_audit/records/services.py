@@ -96,6 +96,9 @@ def gateway(records: Records) -> Iterator[Fact]:
     elif made.get("provider") == "aws":
         text = f"the load balancer limits no rate, and {', '.join(open_) or 'its services'} ask for no login; Slipway does not manage or read AWS WAF"
         yield unknown(records, text, "add a rate rule of AWS WAF to the load balancer and attest that, or set metadata.slipway.login in each score.yaml")
+    elif made.get("provider") == "existing":
+        text = f"{', '.join(open_) or 'its services'} ask for no login, and Slipway does not read the rate limits of your own gateway"
+        yield unknown(records, text, "limit the rate at the gateway and attest that, or set metadata.slipway.login in each score.yaml")
     elif made.get("provider") == "local":
         files = [one.get("data") or {} for one in records.scene.cluster.of("ConfigMap", made["namespace"]) if one["metadata"]["name"] == "gateway"]
         if any("rateLimit" in each.get("entrypoints.yml", "") for each in files):

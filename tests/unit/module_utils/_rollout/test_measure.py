@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.judge import BAD, GOOD, SUSPECT, UNKNOWN
+from ansible_collections.slipway.platform.plugins.module_utils._rollout.judge import BAD, GOOD, HOLD, SUSPECT, UNKNOWN
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.measure import to_blame, verdict
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.state import Stage
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.strategy import Query, Strategy
@@ -67,3 +67,18 @@ def test_harm_from_one_source_counts_whatever_the_others_say(harm, refused, outc
     strategy = Strategy("shop", "canary", "", (20,), 60, 500, 300, (Query("late", max=0), Query("lost", max=0)))
     metrics = Metrics(harm, refused)
     assert verdict(Gateway(metrics, "shop"), metrics, Stage(strategy, 1, 0), 60).outcome == outcome
+
+
+@pytest.mark.parametrize(
+    ("queries", "harm", "refused", "now", "outcome"),
+    [
+        ((), "", "", 600, UNKNOWN),
+        (("lost",), "", "", 59, HOLD),
+        (("lost",), "", "", 60, GOOD),
+        (("lost",), "lost", "", 60, BAD),
+        (("lost",), "", "lost", 600, UNKNOWN),
+    ],
+)
+def test_own_queries_decide_where_no_gateway_counts_the_requests(queries, harm, refused, now, outcome):
+    strategy = Strategy("shop", "canary", "", (20,), 60, 500, 300, tuple(Query(each, max=0) for each in queries))
+    assert verdict(None, Metrics(harm, refused), Stage(strategy, 1, 0), now).outcome == outcome
