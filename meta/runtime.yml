@@ -35,6 +35,7 @@ action_groups:
     - security_group
     - sns_topic
     - unused_data
+    - vault_secrets
     - vpc
     - metadata:
         extend_group: [amazon.aws.aws]

@@ -80,7 +80,7 @@
           otherwise: >-
             there is no service {{ service | default('') }} in slipway_services of {{ slipway_environment }} that is built from source;
             there are: {{ __promotion_known | join(', ') }}
-        - that: "{{ ansible_check_mode or __promotion_signer.key_file is defined or __promotion_signer.kms_key is defined }}"
+        - that: "{{ ansible_check_mode or __promotion_signer | intersect(['key_file', 'kms_key', 'transit_key']) | length > 0 }}"
           otherwise: "name the key that signs the record: set promotion_signer in the inventory, or add -e signer=<name> -e key=<file>"
         - that: "{{ 'slipway.platform.exit_status' in lookup('ansible.builtin.config', 'CALLBACKS_ENABLED') }}"
           otherwise: "enable slipway.platform.exit_status in ansible.cfg (callbacks_enabled): without it, a waiting promotion would look like a completed one"

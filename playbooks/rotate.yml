@@ -15,6 +15,9 @@
       ansible.builtin.import_tasks: tasks/begin.yml
 
   tasks:
+    - name: Check that Vault can take the new passwords
+      ansible.builtin.import_tasks: tasks/bindings.yml
+
     - name: Rotate the passwords
       slipway.platform.postgres_rotate:
         kubeconfig: "{{ slipway.kubeconfig }}"
@@ -24,6 +27,9 @@
         administrator: "{{ postgres_result.psql.administrator | default(omit) }}"
         services: "{{ [service] if service is defined else [] }}"
       register: __slipway_rotation
+
+    - name: Give Vault the new passwords
+      ansible.builtin.import_tasks: tasks/bindings.yml
 
     - name: Show the logins in use
       ansible.builtin.debug:

@@ -66,6 +66,10 @@
         kind_kubectl: "{{ slipway_state_dir }}/bin/kubectl"
       when: cluster_provider == 'kind'
 
+    - name: Remove or keep the secrets in Vault
+      ansible.builtin.include_tasks: tasks/teardown/vault.yml
+      when: cluster_provider == 'kind' and secrets_provider == 'vault'
+
     - name: Remove the local files of the environment
       ansible.builtin.file:
         path: "{{ item }}"

@@ -148,6 +148,7 @@ suites:
       - tests/unit/module_utils/_servers
       - tests/unit/module_utils/_tree
       - tests/unit/module_utils/_unused
+      - tests/unit/module_utils/_vault
       - tests/unit/module_utils/_charts
       - tests/unit/roles/test_ingress*.py
       - tests/unit/roles/test_pods.py
@@ -155,7 +156,9 @@ suites:
       - tests/unit/roles/test_registry.py
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
-    packages: [_charts, _door, _dumps, _evidence, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree, _unused]
+    packages:
+      [_charts, _door, _dumps, _evidence, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree,
+       _unused, _vault]
     roles: [ingress, postgres, registry, secrets]
     paths: [slipway, tests/golden, tests/support]
     cost: 550

@@ -38,7 +38,9 @@ __promotion_waiting:
   directory: "{{ slipway_state_dir }}"
 
 # The signing key. On the command line: -e signer=ada -e key=~/keys/ada.key. If the key has a password, put it into the variable SLIPWAY_KEY_PASSWORD.
-__promotion_signer: "{{ promotion_signer | default({}) | combine(__promotion_signer_given) }}"
+# A key that is typed takes the place of one in KMS or Transit.
+__promotion_signer: >-
+  {{ (promotion_signer | default({}) if key is undefined or promotion_signer.key_file is defined else {}) | combine(__promotion_signer_given) }}
 __promotion_signer_given: "{{ __promotion_signer_typed | combine(__promotion_password) if key is defined or signer is defined else {} }}"
 # Both are required: with only one of them, the other would come from the inventory, and the name would not match the key.
 __promotion_signer_typed:

@@ -14,9 +14,9 @@ options:
     required: true
     suboptions:
       provider:
-        description: V(local) for the store in the cluster, V(aws) for AWS Secrets Manager.
+        description: V(local) for the store in the cluster, V(aws) for AWS Secrets Manager, V(vault) for Vault or OpenBao.
         type: str
-        choices: [local, aws]
+        choices: [local, aws, vault]
         default: local
       waiting_dir:
         description: Private folder in which values wait until there is a cluster.
@@ -31,7 +31,7 @@ options:
         type: str
         default: slipway-secrets
       prefix:
-        description: Prefix of the names in Secrets Manager.
+        description: Prefix of the names in Secrets Manager, and default path in Vault.
         type: str
         default: ""
       region:
@@ -50,4 +50,14 @@ options:
         description: Tags of a secret in Secrets Manager.
         type: dict
         default: {}
+      vault:
+        description: Server and login, as in O(slipway.platform.vault_secrets#module:vault).
+        type: dict
+        default: {}
+        version_added: 0.1.0
+      former:
+        description: Place of the values that have yet to move to Vault, as in O(slipway.platform.vault_secrets#module:former).
+        type: dict
+        default: {}
+        version_added: 0.1.0
 """

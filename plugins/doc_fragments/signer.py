@@ -15,13 +15,13 @@ options:
     suboptions:
       name:
         description:
-          - Name of the key in results and policies. Defaults to the name of the key file, or to the KMS key's own name.
+          - Name of the key in results and policies. Defaults to the name of the key file, or to the key's own name in KMS or Transit.
           - Signed statements identify their signer by this name.
         type: str
       key_file:
         description:
           - Private key in PEM format, as PKCS#8 or SEC 1, or as written by C(cosign generate-key-pair) (C(ENCRYPTED SIGSTORE PRIVATE KEY)).
-          - Use either this option or O(signer.kms_key).
+          - Use one of this option, O(signer.kms_key) and O(signer.transit_key).
         type: path
       password_file:
         description: File that contains the password of the key. A trailing newline is ignored.
@@ -38,6 +38,20 @@ options:
       kms_region:
         description: Region of O(signer.kms_key), if it differs from the region in the controller's AWS configuration.
         type: str
+      transit_key:
+        description:
+          - Key of the type C(ecdsa-p256) in the Transit engine of Vault or OpenBao, as C(<key>), or as C(<mount>/<key>) if the engine is not at C(transit).
+          - Requires O(signer.vault) and C(hvac).
+        type: str
+        version_added: 0.1.0
+      transit_version:
+        description: Version of O(signer.transit_key) that signs. Defaults to the newest.
+        type: int
+        version_added: 0.1.0
+      vault:
+        description: Server and login for O(signer.transit_key), with the keys of C(secrets_vault) in an inventory.
+        type: dict
+        version_added: 0.1.0
 """
 
     # For modules where the signer is optional: slipway.platform.signer.optional.

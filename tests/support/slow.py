@@ -19,6 +19,7 @@ STARTERS = {
     "support.go.program",
     "support.postgres.unpacked",
     "support.aws.running",
+    "support.vault.running",
     "support.world.running",
     "ansible_collections.slipway.platform.plugins.module_utils._go.go.find",
     "simulator.rehearsal.process.start",

@@ -25,6 +25,7 @@ _NEEDED_BY = {
     ("registry_provider", "ecr"): _ACCOUNT,
     ("postgres_provider", "rds"): _ACCOUNT,
     ("secrets_provider", "aws"): (*_ACCOUNT, "eks_name"),
+    ("secrets_provider", "vault"): ("secrets_vault",),
     ("ingress_provider", "aws"): (*_ACCOUNT, "ingress_aws"),
     ("ingress_provider", "existing"): ("ingress_gateway",),
 }

@@ -17,7 +17,7 @@ PROVIDERS: Mapping[str, tuple[str, ...]] = {
     "cluster_provider": ("kind", "eks", "existing"),
     "registry_provider": ("local", "ecr", "existing"),
     "postgres_provider": ("local", "rds"),
-    "secrets_provider": ("local", "aws"),
+    "secrets_provider": ("local", "aws", "vault"),
     "ingress_provider": ("local", "aws", "openshift", "existing"),
 }
 
@@ -85,6 +85,7 @@ class Settings:
     ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
     ingress_acme: Mapping[str, Any] = field(default_factory=dict)
+    secrets_vault: Mapping[str, Any] = field(default_factory=dict)
     postgres_name: str = ""
     postgres_backup_days: int = 7
     release_settings: Mapping[str, Any] = field(default_factory=dict)

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     home,
     login,
     machine,
+    secrets,
     sleep,
     stack,
     velero,
@@ -81,6 +82,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     mistakes += stack.mistakes(environment)
     mistakes += velero.mistakes(environment)
     mistakes += gateway.mistakes(settings)
+    mistakes += secrets.mistakes(environment)
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),
@@ -148,22 +150,7 @@ def _resources(environment: Environment) -> dict[str, Any]:
         "shares_volumes": environment.shares_volumes,
         "providing": environment.providing,
         "bindings": environment.bindings,
-        "secret_store": _secret_store(environment),
-    }
-
-
-def _secret_store(environment: Environment) -> dict[str, Any]:
-    """Return the option ``store`` of the modules for own secrets."""
-    settings = environment.settings
-    return {
-        "provider": settings.secrets_provider,
-        "waiting_dir": f"{settings.slipway_state_dir}/secrets",
-        "kubeconfig": environment.kubeconfig,
-        "namespace": environment.namespaces["store"],
-        "prefix": f"slipway/{environment.name}",
-        "region": settings.aws_region,
-        "profile": settings.aws_profile,
-        "tags": environment.tags,
+        "secret_store": secrets.view(environment),
     }
 
 
@@ -191,7 +178,7 @@ def _backups(environment: Environment, key: str) -> dict[str, Any]:
         "embedded": f"slipway-{settings.local_name}" if settings.cluster_provider == "kind" else "",
         "eks": settings.eks_name if settings.cluster_provider == "eks" else "",
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile, "account": settings.aws_account_id},
-        "secrets": _secret_store(environment),
+        "secrets": secrets.view(environment),
         "key": key,
         "image": environment.results.of("backup").get("image", ""),
         "velero_namespace": velero.namespace(settings),
@@ -206,7 +193,7 @@ def _observability(environment: Environment) -> dict[str, Any]:
         "observability_cluster": environment.observability_cluster,
         "observed": environment.observed,
         "watched": environment.watched,
-        "stack": stack.view(environment, _secret_store(environment)["waiting_dir"]),
+        "stack": stack.view(environment, secrets.view(environment)["waiting_dir"]),
         "scrapers": stack.scrapers(environment),
         "otlp_url": environment.otlp_url,
         "otlp": environment.otlp,

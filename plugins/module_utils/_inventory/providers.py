@@ -42,6 +42,7 @@ _NEEDS: Mapping[str, Choices] = {
     r"postgres_(storage|storage_class|memory_mib|max_connections|scrape_namespaces|upgrade_timeout|backup_hours)": {"postgres_provider": ("local",)},
     r"aws_network|postgres_(instance_class|\w+_gib|multi_az|kms_key|backup_(?!hours\Z)\w+|maintenance_window|deletion_protection|log_\w+"
     r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data|name|snapshot)": {"postgres_provider": ("rds",)},
+    r"secrets_vault": {"secrets_provider": ("vault",)},
     r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": {"secrets_provider": ("aws",)},
     r"ingress_(aws|balancers)": {"ingress_provider": ("aws",)},
     r"ingress_gateway": {"ingress_provider": ("existing",)},

@@ -29,7 +29,8 @@ STRICT, OWN = "slipway_strict", "slipway_own_variables"
 _TEXT: Option = {"type": "str"}
 _TEXTS: Option = {"type": "list", "elements": "str"}
 _PATH: Option = {"type": "path"}
-_SIGNER: Option = {"like": "_sign.options.SIGNER"}
+_VAULT: Option = {"like": "_vault.settings.VARIABLE"}
+_SIGNER: Option = {"like": "_sign.options.SIGNER", "more": {"vault": _VAULT}}
 _ENDPOINTS: Option = {"elements": "raw", "keys": "_certificates.endpoints.wanted.KEYS"}
 _ACM = dict.fromkeys(("arn", "name", "certificate", "certificate_file", "key_file", "region", "profile", "endpoint_url"), _TEXT) | {"tags": {"type": "dict"}}
 
@@ -121,6 +122,7 @@ _INNER: Mapping[str, Option] = {
     },
     "observability_receivers": {"like": "_observability.options.OPTIONS.receivers"},
     "observability_tolerations": {"like": "_observability.options.OBSERVABILITY_CLUSTER_INFO.tolerations"},
+    "secrets_vault": _VAULT,
     "release_settings": {"like": "_score.options.SCORE_RENDER.settings"},
 }
 

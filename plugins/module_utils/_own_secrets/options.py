@@ -9,12 +9,12 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import NAMESPACE
 
 _STORE: dict[str, Any] = {
-    "provider": {"type": "str", "choices": ["local", "aws"], "default": "local"},
+    "provider": {"type": "str", "choices": ["local", "aws", "vault"], "default": "local"},
     "waiting_dir": {"type": "path", "required": True},
     "namespace": {"type": "str", "default": NAMESPACE},
     **{name: {"type": "str", "default": ""} for name in ("kubeconfig", "prefix", "region", "profile")},
     "kms_key": {"type": "str", "default": "", "no_log": False},
-    "tags": {"type": "dict", "default": {}},
+    **{name: {"type": "dict", "default": {}} for name in ("tags", "vault", "former")},
 }
 STORE: dict[str, Any] = {"store": {"type": "dict", "required": True, "options": _STORE}}
 OWN_SECRET_INFO: dict[str, Any] = {

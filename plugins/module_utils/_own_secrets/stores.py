@@ -1,11 +1,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The places for a value: the store in the cluster, AWS Secrets Manager, or a private file until there is a cluster."""
+"""The places for a value: the store in the cluster, AWS Secrets Manager, Vault, or a private file until there is a cluster."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -18,6 +19,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._limits import CR
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import store
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import Wanted
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._vault import ensure as vault
+from ansible_collections.slipway.platform.plugins.module_utils._vault import former, settings
+from ansible_collections.slipway.platform.plugins.module_utils._vault.kv import Folder
 
 ENTRY = "value"
 
@@ -37,7 +41,14 @@ def of(given: Mapping[str, Any], progress: Progress) -> Store:
     """Return the place that the option ``store`` describes."""
     if given["provider"] == "aws":
         return InAws(Aws(Access(given["region"], given["profile"]), progress), given["prefix"], given.get("kms_key", ""), given["tags"])
+    if given["provider"] == former.VAULT:
+        return InVault(folder(given), given, progress)
     return InCluster(Client(connect(Path(given["kubeconfig"]))), given["namespace"]) if given["kubeconfig"] else Waiting(Path(given["waiting_dir"]))
+
+
+def folder(given: Mapping[str, Any]) -> Folder:
+    """Return the place in Vault that the option ``store`` describes."""
+    return Folder(settings.read(given["vault"], given["prefix"]))
 
 
 def value(given: Mapping[str, Any], name: str, progress: Progress) -> str | None:
@@ -49,6 +60,7 @@ def value(given: Mapping[str, Any], name: str, progress: Progress) -> str | None
 class InCluster:
     client: Client
     namespace: str
+    source: str = "local"
 
     def having(self, names: Collection[str]) -> set[str]:
         return {name for name, each in store.read(self.client, namespace=self.namespace).store.items() if name in names and ENTRY in each.data}
@@ -58,7 +70,7 @@ class InCluster:
         return found.data.get(ENTRY) if found else None
 
     def put(self, name: str, value: str, check_mode: bool) -> bool:
-        changes = store.plan([Wanted(name, {ENTRY: value})], (), "", store.read(self.client, namespace=self.namespace)).changes
+        changes = store.plan([Wanted(name, {ENTRY: value}, source=self.source)], (), "", store.read(self.client, namespace=self.namespace)).changes
         if not check_mode:
             store.write(self.client, changes)
         return bool(changes)
@@ -83,6 +95,35 @@ class InAws:
     def put(self, name: str, value: str, check_mode: bool) -> bool:
         secret = options.Secret(f"{self.prefix}/{name}", {ENTRY: value}, kms_key=self.kms_key, tags=self.tags)
         return ensure.ensure(self.aws, options.Request((secret,)), check_mode).changed
+
+
+@dataclass(frozen=True)
+class InVault:
+    """Until the role ``secrets`` has moved a value to Vault, it is found where it was."""
+
+    folder: Folder
+    given: Mapping[str, Any]
+    progress: Progress
+
+    def having(self, names: Collection[str]) -> set[str]:
+        return {name for name in names if self.get(name)}
+
+    def get(self, name: str) -> str | None:
+        return self.folder.read(name).entries.get(ENTRY) or self._former.get(name, former.Former()).entries.get(ENTRY)
+
+    def put(self, name: str, value: str, check_mode: bool) -> bool:
+        changed = vault.put(self.folder, name, {ENTRY: value}, "", check_mode)
+        return bool(self._mirror and self._mirror.put(name, value, check_mode)) or changed
+
+    @cached_property
+    def _mirror(self) -> InCluster | None:
+        kubeconfig = self.given["kubeconfig"]
+        return InCluster(Client(connect(Path(kubeconfig))), self.given["namespace"], former.VAULT) if kubeconfig else None
+
+    @cached_property
+    def _former(self) -> dict[str, former.Former]:
+        stored = store.read(self._mirror.client, namespace=self._mirror.namespace).store if self._mirror else {}
+        return former.find(stored, self.given.get("former") or {}, self.progress)
 
 
 @dataclass(frozen=True)

@@ -80,14 +80,24 @@ def ensure(request: Request, client: Client | None, dry_run: bool, random: store
     """Create the requested secrets and copies. In check mode, the client may be None if there is no cluster yet."""
     state = store.read(client, request.set_name, request.store) if client else store.State(namespace=request.store)
     existing = {name: each.labels.get(ID, "") for name, each in state.store.items() if not each.type.startswith(BINDING)}
+    request, warnings = joined(request, existing)
+    return replace(carry_out(request, state, client, dry_run, random), warnings=warnings)
+
+
+def joined(request: Request, existing: Mapping[str, str]) -> tuple[Request, list[str]]:
+    """Return the request with one secret for each id, and the warnings of ``share``. ``existing``: the stored secrets with their ids."""
     sharing = share({each.name: each.id for each in request.secrets}, existing)
     secrets = sharing.needed(request.secrets, lambda each, name, labels: replace(each, name=name, labels={**each.labels, **labels}))
-    deliveries = [replace(each, name=sharing.uses.get(each.name, each.name)) for each in request.deliveries]
-    plan = store.plan(secrets, deliveries, request.set_name, state, random, foresee=dry_run)
+    deliveries = tuple(replace(each, name=sharing.uses.get(each.name, each.name)) for each in request.deliveries)
+    return replace(request, secrets=secrets, deliveries=deliveries), sharing.warnings
+
+
+def carry_out(request: Request, state: store.State, client: Client | None, dry_run: bool, random: store.Random | None = None) -> Result:
+    plan = store.plan(request.secrets, request.deliveries, request.set_name, state, random, foresee=dry_run)
     plan = store.sparing(client, plan) if client else plan
     if client and not dry_run:
         store.write(client, plan.changes)
-    return replace(_result(plan, client.requests if client else 0, dry_run), warnings=sharing.warnings)
+    return _result(plan, client.requests if client else 0, dry_run)
 
 
 def _result(plan: store.Plan, requests: int, dry_run: bool) -> Result:

@@ -30,7 +30,10 @@ BINDING = "servicebinding.io/"
 
 @dataclass(frozen=True)
 class Wanted:
-    """A requested secret. ``renew``: generated keys that get a new value now. ``id``: requests with the same one may be a single secret."""
+    """A requested secret. ``renew``: generated keys that get a new value now. ``id``: requests with the same one may be a single secret.
+
+    ``source``: the provider that decides its value.
+    """
 
     name: str
     values: Mapping[str, str] = field(default_factory=dict, repr=False)
@@ -40,6 +43,7 @@ class Wanted:
     labels: Mapping[str, str] = field(default_factory=dict)
     renew: frozenset[str] = frozenset()
     id: str = ""
+    source: str = "local"
 
 
 @dataclass(frozen=True)

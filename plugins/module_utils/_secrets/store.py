@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The secret store of the local provider: Secrets in one namespace, and copies in the namespaces that use them.
+"""The secret store in the cluster: Secrets in one namespace, and copies in the namespaces that use them.
 
 ``read`` sends two list requests for any number of secrets, ``plan`` computes the changes, ``write`` applies them. Updates contain the resource
 version that was read, so that no concurrent change is lost.
@@ -113,7 +113,7 @@ def _secret(wanted: Wanted, state: State, random: Random) -> Change:
         type=wanted.type,
         data=data,
         salt=salt,
-        labels={**wanted.labels, **MANAGED_BY, STORE: "local"},
+        labels={**wanted.labels, **MANAGED_BY, STORE: wanted.source},
         annotations={VERSION: content.version(salt, data)},
         resource_version=before.resource_version if before else "",
     )

@@ -14,8 +14,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 
 
 def secret_store(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    return ensure(*asked(params, check_mode), check_mode)
+
+
+def asked(params: dict[str, Any], check_mode: bool) -> tuple[Request, Client | None]:
+    """Convert the options. In check mode, the cluster may not exist yet."""
     kubeconfig = Path(params["kubeconfig"])
     client = None if check_mode and not kubeconfig.exists() else Client(connect(kubeconfig))
     secrets, deliveries = tuple(map(wanted, params["secrets"])), tuple(map(delivery, params["deliveries"]))
-    request = Request(secrets, deliveries, params["set"], params["store_namespace"])
-    return ensure(request, client, check_mode)
+    return Request(secrets, deliveries, params["set"], params["store_namespace"]), client

@@ -11,19 +11,24 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._sign import keys, kms
+from ansible_collections.slipway.platform.plugins.module_utils._sign import keys, kms, transit
 from ansible_collections.slipway.platform.plugins.module_utils._sign.cosign import BUNDLE, FORMS
 from ansible_collections.slipway.platform.plugins.module_utils._sign.dsse import Signer, Trust
 from ansible_collections.slipway.platform.plugins.module_utils._sign.images import named
 from ansible_collections.slipway.platform.plugins.module_utils._sign.keyless import Identity
+from ansible_collections.slipway.platform.plugins.module_utils._vault import settings
 
 _IMAGES: dict[str, Any] = {"type": "list", "elements": "str", "required": True}
 # The options contain paths and names, no secrets. Hiding them would hide which file is wrong.
 SIGNER: dict[str, Any] = {
     "type": "dict",
     "required": True,
-    "mutually_exclusive": [["key_file", "kms_key"], ["password_file", "password_variable"], ["kms_key", "password_file"], ["kms_key", "password_variable"]],
-    "required_one_of": [["key_file", "kms_key"]],
+    "mutually_exclusive": [
+        ["key_file", "kms_key", "transit_key"],
+        ["password_file", "password_variable"],
+        *([key, password] for key in ("kms_key", "transit_key") for password in ("password_file", "password_variable")),
+    ],
+    "required_one_of": [["key_file", "kms_key", "transit_key"]],
     "options": {
         "name": {"type": "str"},
         "key_file": {"type": "path", "no_log": False},
@@ -31,6 +36,9 @@ SIGNER: dict[str, Any] = {
         "password_variable": {"type": "str", "no_log": False},
         "kms_key": {"type": "str", "no_log": False},
         "kms_region": {"type": "str"},
+        "transit_key": {"type": "str", "no_log": False},
+        "transit_version": {"type": "int"},
+        "vault": {"type": "dict"},
     },
 }
 IMAGE_SIGN: dict[str, Any] = {
@@ -56,6 +64,8 @@ def signer(value: Mapping[str, Any]) -> Signer:
     name = value.get("name") or ""
     if value.get("kms_key"):
         return kms.load(value["kms_key"], name, value.get("kms_region"))
+    if value.get("transit_key"):
+        return transit.load(settings.read(value.get("vault"), where="signer.vault"), value["transit_key"], name, value.get("transit_version"))
     file = Path(value["password_file"]) if value.get("password_file") else None
     return keys.load(Path(value["key_file"]), name, keys.password_from(file, value.get("password_variable") or ""))
 

@@ -7,6 +7,10 @@ secrets_deliveries: []
 secrets_store_namespace: slipway-secrets
 secrets_waiting_dir: "{{ secrets_kubeconfig | dirname }}/secrets"
 
+# For Vault.
+secrets_vault: {}
+secrets_former: {}
+
 # For AWS Secrets Manager.
 secrets_prefix: ""
 secrets_cluster: ""

@@ -13,19 +13,23 @@ argument_specs:
       secrets_provider:
         description: >-
           Place where secrets are stored. V(local) keeps them in the cluster, in C(secrets_store_namespace); V(aws) keeps them in AWS Secrets Manager, from
-          where the External Secrets Operator delivers them. Database bindings are always stored in the cluster.
+          where the External Secrets Operator delivers them; V(vault) keeps them in the Vault or OpenBao of C(secrets_vault).
+          Database bindings are always stored in the cluster; Vault gets them, too.
         type: str
-        choices: [local, aws]
+        choices: [local, aws, vault]
         default: local
       secrets_state:
         description: >-
           Whether the secrets should exist. For V(aws), V(absent) deletes the resources outside of the cluster, which are the secrets of O(secrets_wanted) and
-          the IAM role that may read them. Everything in the cluster is deleted with its namespaces.
+          the IAM role that may read them. For V(vault), it deletes all secrets that Slipway has written to the folder.
+          Everything in the cluster is deleted with its namespaces.
         type: str
         choices: [present, absent]
         default: present
       secrets_recovery_days:
-        description: Number of days for which a secret that O(secrets_state=absent) deletes can be restored, 7 to 30; with 0 it is deleted immediately.
+        description: >-
+          Number of days for which a secret that O(secrets_state=absent) deletes can be restored, 7 to 30; with 0 it is deleted immediately. In Vault, any
+          other number than 0 keeps the versions.
         type: int
         default: 30
       secrets_wanted:
@@ -129,8 +133,18 @@ argument_specs:
         type: path
         default: "{{ secrets_kubeconfig | dirname }}/secrets"
         version_added: 0.1.0
+      secrets_vault:
+        description: Server, folder and login of a team's Vault or OpenBao (docs/vault.md). Required for V(vault).
+        type: dict
+        default: {}
+        version_added: 0.1.0
+      secrets_former:
+        description: Place in Secrets Manager from which the values move to Vault, as in O(slipway.platform.vault_secrets#module:former).
+        type: dict
+        default: {}
+        version_added: 0.1.0
       secrets_prefix:
-        description: Prefix of the names in Secrets Manager, such as V(slipway/prod). Required for V(aws).
+        description: Prefix of the names in Secrets Manager, such as V(slipway/prod). Required for V(aws). For V(vault), the default of its C(path).
         type: str
         default: ""
       secrets_cluster:

@@ -25,3 +25,11 @@
         secrets: "{{ __secrets_names_in_aws }}"
         state: absent
         recovery_days: "{{ secrets_recovery_days }}"
+
+- name: Delete the secrets in Vault
+  slipway.platform.vault_secrets:
+    kubeconfig: "{{ secrets_kubeconfig }}"
+    vault: "{{ secrets_vault }}"
+    default_path: "{{ secrets_prefix }}"
+    state: "{{ 'absent' if secrets_recovery_days | int == 0 else 'deleted' }}"
+  when: secrets_provider == 'vault'

@@ -39,11 +39,11 @@ __secrets_binding_deliveries: >-
   {{ items }}
 # The result leaves out the run's own steps, so it only changes with the secrets.
 __secrets_result_of:
-  local:
-    provider: local
+  local: &in_the_cluster
     names: "{{ __secrets_store.secrets | map(attribute='name') | list }}"
     delivered: "{{ __secrets_delivered }}"
     kept: "{{ __secrets_store.kept }}"
+  vault: *in_the_cluster
   aws:
     provider: aws
     names: "{{ __secrets_versions | list }}"
@@ -53,7 +53,7 @@ __secrets_result_of:
     objects: "{{ __secrets_delivery_objects if __secrets_namespaces | length > 0 else [] }}"
 __secrets_delivered: >-
   {%- set items = [] -%}
-  {%- for item in (__secrets_store if secrets_provider == 'local' else __secrets_bindings).deliveries -%}
+  {%- for item in (__secrets_bindings if secrets_provider == 'aws' else __secrets_store).deliveries -%}
   {%-   set _ = items.append({
           'service': item.service,
           'resource': item.resource,

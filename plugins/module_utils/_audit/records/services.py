@@ -46,7 +46,7 @@ def _delivered(records: Records, service: Service, text: str) -> tuple[Fact, boo
 
 
 def secrets(records: Records) -> Iterator[Fact]:
-    stores = {"aws": "AWS Secrets Manager", "local": f"the store in namespace {records.site['store_namespace']}"}
+    stores = {"aws": "AWS Secrets Manager", "vault": "Vault", "local": f"the store in namespace {records.site['store_namespace']}"}
     store = stores.get(records.result("secrets").get("provider", ""))
 
     def of(service: Service) -> Iterator[Fact]:

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -47,6 +47,14 @@ def read(aws: Aws, request: Request) -> dict[str, Found]:
         for name, text in _values(aws, compared[at : at + _AT_ONCE]).items():
             found[name] = replace(found[name], text=text)
     return found
+
+
+def below(aws: Aws, prefix: str, known: Sequence[str]) -> dict[str, Found]:
+    """Return the secrets with a value whose names begin with ``prefix``, by the rest. The ``known`` ones count even if the list lacks them."""
+    listed = aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [prefix]}])
+    names = sorted({*(each["Name"] for each in listed if each["Name"].startswith(prefix)), *(prefix + name for name in known)})
+    found = read(aws, Request(tuple(Secret(name, text="") for name in names)))
+    return {name.removeprefix(prefix): each for name, each in found.items() if each.text}
 
 
 def ids(aws: Aws, request: Request) -> dict[str, str]:

@@ -20,13 +20,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.state.pla
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, night
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.values import object_name
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import copies as ledgers
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import SET, Stored, from_object, to_object
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.resources import ID
 from ansible_collections.slipway.platform.plugins.module_utils._team import cache, consent
+from ansible_collections.slipway.platform.plugins.module_utils._vault import ensure as vault
+from ansible_collections.slipway.platform.plugins.module_utils._vault import former
 
 _OF_THE_CLUSTER = (journal.GROUP, notes.GROUP, night.GROUP)
 """Documents that are true only for the cluster that has them."""
@@ -65,13 +69,8 @@ def _plain(secret: Stored) -> Object:
 
 
 def _managed(place: Place, known: Sequence[str]) -> dict[str, dict[str, Any]]:
-    """ListSecrets may be minutes behind, so the names in the role's result count, too."""
-    prefix = f"{place.given.secrets['prefix']}/"
-    listed = place.aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [prefix]}])
-    names = sorted({*(each["Name"] for each in listed if each["Name"].startswith(prefix)), *(prefix + name for name in known)})
-    found = read.read(place.aws, options.Request(tuple(options.Secret(name, text="") for name in names)))
-    own = {name: each for name, each in found.items() if each.text}
-    return {name.removeprefix(prefix): {"text": each.text, "tags": {key: each.tags[key] for key in each.tags.keys() & {ID}}} for name, each in own.items()}
+    found = read.below(place.aws, f"{place.given.secrets['prefix']}/", known)
+    return {name: {"text": each.text, "tags": {key: each.tags[key] for key in each.tags.keys() & {ID}}} for name, each in found.items()}
 
 
 def put_files(place: Place, state: State, key_files: Mapping[str, str], ledger: Path, over: bool) -> Iterator[str]:
@@ -106,8 +105,11 @@ def put_state(place: Place, cluster: Store, state: State, over: bool) -> Iterato
         secrets.Change(here.store.get(each.name), replace(each, namespace=here.namespace)) for each in map(from_object, state.secrets) if each.name != spared
     ]
     changes += [secrets.Change(here.copies.get((each.namespace, each.name)), each) for each in map(from_object, state.copies) if SET in each.labels]
+    in_vault = place.given.secrets["provider"] == former.VAULT
+    if in_vault:
+        yield from _put_in_vault(place, state, spared, over)
     secrets.write(client, [each for each in changes if each.action == "created" or (over and each.action == "updated")])
-    if state.managed:
+    if state.managed and not in_vault:
         _put_managed(place, {name: each for name, each in state.managed.items() if name != spared}, over)
     if over:
         kept.put(place.home.state_dir, state.group(kept.GROUP))
@@ -115,6 +117,15 @@ def put_state(place: Place, cluster: Store, state: State, over: bool) -> Iterato
     if state.revisions and (over or not history.read(client, namespace, namespace)):
         secrets.ensure_namespace(client, namespace, {})
         history.put(client, namespace, namespace, state.revisions)
+
+
+def _put_in_vault(place: Place, state: State, spared: str, over: bool) -> Iterator[str]:
+    """The state has the mirrors of Vault's secrets. It may also be older than the move to Vault."""
+    stored = former.in_cluster({each.name: each for each in map(from_object, state.secrets)})
+    asked, prefix = state.results.get("secrets", {}).get("names") or (), f"slipway/{place.home.environment}/"
+    saved = {name: each for name, each in stored.items() if not each.discard or each.moves_unasked or name in asked}
+    saved |= {name: former.of_aws(name, each["text"], each["tags"], prefix) for name, each in state.managed.items() if not object_name(name)}
+    return vault.put_back(stores.folder(place.given.secrets), {name: each for name, each in saved.items() if name != spared}, over)
 
 
 def _put_managed(place: Place, managed: Mapping[str, Mapping[str, Any]], over: bool) -> None:

@@ -1,0 +1,16 @@
+---
+# The Vault is the team's, and outlives the environment. The next site.yml finds the values there.
+- name: Remove the secrets from Vault
+  ansible.builtin.include_role:
+    name: slipway.platform.secrets
+  vars:
+    secrets_state: absent
+    secrets_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
+    secrets_prefix: "{{ slipway.secret_store.prefix }}"
+    secrets_recovery_days: 0
+  when: __teardown_purge
+
+- name: Show what stays in Vault
+  ansible.builtin.debug:
+    msg: "the secrets of {{ slipway_environment }} stay in Vault at {{ secrets_vault.address }}; -e slipway_purge=true deletes them"
+  when: not __teardown_purge
