@@ -35,7 +35,6 @@ action_groups:
     - security_group
     - sns_topic
     - unused_data
-    - vault_secrets
     - vpc
     - metadata:
         extend_group: [amazon.aws.aws]
@@ -69,6 +68,7 @@ action_groups:
     - secret_store
     - summary
     - unused_data
+    - vault_secrets
     - metadata:
         extend_group: [kubernetes.core.helm, kubernetes.core.k8s]
   # What registries are reached with can be said once, for group/slipway.platform.registry_access in module_defaults.

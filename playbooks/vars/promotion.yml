@@ -40,8 +40,8 @@ __promotion_waiting:
 # The signing key. On the command line: -e signer=ada -e key=~/keys/ada.key. If the key has a password, put it into the variable SLIPWAY_KEY_PASSWORD.
 # A key that is typed takes the place of one in KMS or Transit.
 __promotion_signer: >-
-  {{ (promotion_signer | default({}) if key is undefined or promotion_signer.key_file is defined else {}) | combine(__promotion_signer_given) }}
-__promotion_signer_given: "{{ __promotion_signer_typed | combine(__promotion_password) if key is defined or signer is defined else {} }}"
+  {{ (promotion_signer if promotion_signer.key_file is defined else {}) | combine(__promotion_signer_typed, __promotion_password)
+     if key is defined or signer is defined else promotion_signer | default({}) }}
 # Both are required: with only one of them, the other would come from the inventory, and the name would not match the key.
 __promotion_signer_typed:
   name: "{{ signer | default(undef('name the owner of the key: -e signer=<name>')) }}"

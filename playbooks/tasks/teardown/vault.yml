@@ -3,6 +3,7 @@
 - name: Remove the secrets from Vault
   ansible.builtin.include_role:
     name: slipway.platform.secrets
+    apply: {tags: secrets}
   vars:
     secrets_state: absent
     secrets_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.settings 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state import live, losses, notes, options, place, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, store
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
@@ -30,7 +30,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets.model im
 from ansible_collections.slipway.platform.plugins.module_utils._serving.scene import shape
 from ansible_collections.slipway.platform.plugins.module_utils._team import cache
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
-from support import kube_api
+from support import kube_api, vault
+from support.actions import run
 
 CLAIM = "/api/v1/namespaces/shop/persistentvolumeclaims/shop-files"
 RESULTS = {"release_result": {"backups": [{"name": "shop-files", "kind": "volume", "namespace": "shop", "claim": "shop-files", "service": "shop"}]}}
@@ -49,6 +50,7 @@ class Shop:
     stack: ExitStack
     provider: str = "existing"
     said: list[str] = field(default_factory=list)
+    secret_store: dict[str, Any] = field(default_factory=dict)
 
     def lose_all(self) -> None:
         shutil.rmtree(self.folder / "state", ignore_errors=True)
@@ -67,6 +69,7 @@ class Shop:
     @property
     def backups(self) -> dict[str, Any]:
         own = {"provider": "local", "kubeconfig": str(self.kubeconfig), "namespace": "slipway-secrets", "waiting_dir": str(self.folder / "waiting")}
+        own |= self.secret_store
         return {"settings": {}, "environment": "prod", "embedded": "shop", "project_dir": self.folder, "kubeconfig": str(self.kubeconfig), "secrets": own}
 
     def run(self, module: str, check_mode: bool = False, **given: Any) -> Any:
@@ -147,6 +150,25 @@ def test_no_empty_start_in_silence_and_the_old_state_returns_after_one(shop: Sho
     assert (shop.folder / "state/ledger.jsonl").read_text() == "record\n"
     assert saved.newest(shop.open_store()).mounted()["shop", "shop-db"] == {"password": b"second-password"}, "the replaced secrets stay"
     assert {path: path.read_bytes() for path in files} == files, "the old history is only read"
+
+
+def test_a_rebuild_opens_the_store_through_vault_and_brings_its_secrets_back(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    with vault.running(shop.folder / "vault") as server:
+        monkeypatch.setenv("VAULT_TOKEN", server.token("slipway/prod"))
+        shop.secret_store = {"provider": "vault", "vault": server.settings(), "prefix": "slipway/prod"}
+        shop.fill("password")
+        run("vault_secrets", kubeconfig=str(shop.kubeconfig), vault=server.settings(path="slipway/prod"), secrets=[{"name": "session"}])
+        shop.run("backup_state")
+        before = server.secrets("slipway/prod")
+        Given.of(shop.backups).settings.store.key_file.unlink()
+        shop.lose_all()
+        server.post("secret/destroy/slipway/prod/session", versions=[1])
+        monkeypatch.setattr(task.rebuild.Rebuild, "targets", lambda *_: {})
+        with server.sealed(), pytest.raises(Unreachable, match="sealed"):
+            shop.run("backup_rebuild", step="plan")
+        shop.run("backup_rebuild", step="records", plan=shop.run("backup_rebuild", step="plan").plan)
+        assert server.secrets("slipway/prod") == before
+        assert secrets.read(shop.client).store["session"].data == before["session"]
 
 
 @pytest.mark.slow
