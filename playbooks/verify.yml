@@ -41,7 +41,7 @@
     - name: Collect the evidence
       ansible.builtin.import_tasks: tasks/evidence.yml
       vars:
-        __asked: "{{ ['readiness', 'network', 'admission', 'secrets', 'observability'] + (['rollout'] if rollout | default(true) | bool else []) }}"
+        __asked: "{{ ['readiness', 'network', 'mesh', 'admission', 'secrets', 'observability'] + (['rollout'] if rollout | default(true) | bool else []) }}"
 
     - name: Show the verdicts
       ansible.builtin.debug:

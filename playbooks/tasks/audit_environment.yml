@@ -63,6 +63,7 @@
       services: "{{ __slipway_score.services }}"
       settings: "{{ lookup('slipway.platform.infrastructure') }}"
       pulls: "{{ slipway.tree | length > 0 }}"
+      mesh: "{{ slipway.mesh.release.mode | default('') }}"
       login: "{{ slipway.login or eks_oidc | default({}) }}"
       receivers: "{{ __receivers | map(attribute='name') | difference(__heartbeats | map(attribute='name')) | sort }}"
   vars:

@@ -7,6 +7,7 @@
   vars:
     charts_kubeconfig: "{{ slipway.kubeconfig }}"
     charts_wanted: "{{ slipway.charts }}"
+    charts_only: "{{ __slipway_charts_only | default([]) }}"
     charts_namespace: "{{ slipway.namespaces.charts }}"
     charts_client_namespaces: "{{ slipway.charts_clients }}"
   when: slipway_charts is defined or (slipway.charts + (charts_result | default({})).charts | default([])) | length > 0 or 'charts' in slipway.run.keeping

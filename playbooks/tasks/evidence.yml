@@ -9,7 +9,7 @@
     url: "{{ release_result.services[item.name].url | default('', true) }}"
     ca_file: "{{ ingress_result.ca_file }}"
     path: "{{ slipway_state_dir }}/evidence"
-    checks: "{{ __asked | intersect(['readiness', 'network', 'admission', 'rollout'] + __secrets + __observability) }}"
+    checks: "{{ __asked | intersect(['readiness', 'network', 'admission', 'rollout'] + __secrets + __observability + __mesh) }}"
     break_command: "{{ __readiness.breakReadiness | default([]) }}"
     restore_command: "{{ __readiness.restoreReadiness | default([]) }}"
     observability: "{{ __monitored }}"
@@ -26,6 +26,7 @@
     # A service without bindings has no secret to compare.
     __secrets: "{{ ['secrets'] if slipway.bindings | selectattr('service', '==', item.name) | list else [] }}"
     __observability: "{{ ['observability'] if __monitored.url | default('') or __monitored.keys() | intersect(['stack', 'cloudwatch']) else [] }}"
+    __mesh: "{{ ['mesh'] if slipway.mesh.strict else [] }}"
     __readiness: "{{ __slipway_score.services[item.name].verify or __commands[item.name] | default({}) }}"
   loop: "{{ __services }}"
   loop_control:

@@ -1,4 +1,11 @@
 ---
+- name: Find out whether the gateway must stay in the mesh
+  ansible.builtin.include_tasks:
+    file: mesh_needed.yml
+    apply: {tags: ingress}
+  when: "'ingress' in slipway.mesh.leaving"
+  tags: ingress
+
 - name: Ensure the gateway
   ansible.builtin.include_role:
     name: slipway.platform.ingress
@@ -14,6 +21,7 @@
     ingress_registry: "{{ slipway.registry }}"
     ingress_route_namespaces: "{{ slipway.route_namespaces }}"
     ingress_login: "{{ slipway.login_of_services }}"
+    ingress_mesh: "{{ slipway.mesh.joins or __slipway_mesh_needed.mesh | default(false) }}"
     ingress_otlp_url: "{{ slipway.otlp_url }}"
     ingress_cidrs: "{{ [slipway.cluster.vpc.cidr] if slipway.cluster.vpc is defined else [] }}"
     ingress_tags: "{{ slipway.tags }}"

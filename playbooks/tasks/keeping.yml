@@ -12,4 +12,4 @@
 - name: Save their results
   ansible.builtin.import_tasks: end.yml
   vars:
-    slipway_results: [ingress_result, postgres_result, secrets_result, charts_result]
+    slipway_results: [ingress_result, postgres_result, secrets_result, charts_result, observability_result]

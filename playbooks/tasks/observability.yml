@@ -10,6 +10,13 @@
     __slipway_observes_last: "{{ slipway.run.observes_last }}"
   tags: observability
 
+- name: Find out whether the reader of metrics must stay in the mesh
+  ansible.builtin.include_tasks:
+    file: mesh_needed.yml
+    apply: {tags: observability}
+  when: "'observability' in slipway.mesh.leaving"
+  tags: observability
+
 # If the profile is off, the role only has to run when it ran with another one before.
 - name: Ensure metrics, logs and alerts
   ansible.builtin.include_role:
@@ -37,6 +44,7 @@
     observability_cluster: "{{ slipway.observability_cluster }}"
     observability_database: "{{ postgres_result | default({}) }}"
     observability_secret_files: "{{ slipway.stack.secret_files }}"
+    observability_mesh: "{{ slipway.mesh.joins or __slipway_mesh_needed.mesh | default(false) }}"
     observability_tags: "{{ slipway.tags }}"
   when:
     - not __slipway_observes_last

@@ -55,6 +55,16 @@
 - name: Ensure the permissions on OpenShift
   ansible.builtin.import_tasks: openshift.yml
 
+# A pod that ran before Istio would lose its connections when it joins.
+- name: Ensure Istio before the gateway joins the mesh
+  ansible.builtin.include_tasks:
+    file: charts.yml
+    apply: {tags: charts}
+  vars:
+    __slipway_charts_only: "{{ slipway.mesh.first }}"
+  when: slipway.mesh.first | length > 0 and (slipway_stage == 'rebuild' or not (ingress_result | default({})).mesh | default(false))
+  tags: charts
+
 - name: Ensure the gateway
   ansible.builtin.import_tasks: ingress.yml
 

@@ -33,6 +33,7 @@
           {{ lookup('slipway.platform.site') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
         release_scope: "{{ __slipway_scope }}"
         release_admission: "{{ slipway.admission }}"
+        release_mesh: "{{ slipway.mesh.release }}"
         release_dns: "{{ slipway.cluster.dns | default([]) }}"
         release_zones: "{{ slipway.cluster.zones_on_demand | default([]) }}"
         release_shared_storage_class: "{{ slipway.cluster.shared_storage_class | default('') }}"

@@ -20,6 +20,8 @@ description:
     this machine.
   - C(secrets) compares the values in the pod with the Secret and with the secret store by keyed hash. No value leaves the pod or is printed.
   - C(admission) submits pods that violate the restricted Pod Security Standard, and a compliant pod, as a server-side dry run.
+  - C(mesh) starts a pod inside Istio's mesh and another outside, in the service's namespace. It reads the identity of the service's pod, and expects no
+    answer to plain text and to a caller that no policy names.
   - C(observability) sends requests with a random id, and searches for them in the metrics, logs and traces of the role observability.
   - C(rollout) replaces all pods of the service as a release does, while clients send up to 40 requests a second to its URL, and counts those that fail. Image
     and configuration stay the same. If a new pod does not become ready, the old ones stay. A service that a release has to stop is not tried.
@@ -52,7 +54,7 @@ options:
     description: Checks to run.
     type: list
     elements: str
-    choices: [readiness, network, secrets, admission, observability, rollout]
+    choices: [readiness, network, secrets, admission, mesh, observability, rollout]
     default: [readiness, network, secrets, admission]
   peers:
     description: Servers that the service must be able to reach. The bindings that it mounts (Service Binding specification) are always tested too.

@@ -37,6 +37,11 @@ options:
     type: list
     elements: str
     default: []
+  mesh:
+    description: Whether the gateway or the reader of metrics is about to leave the mesh.
+    type: bool
+    default: false
+    version_added: 0.1.0
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:
@@ -70,4 +75,8 @@ charts:
   type: list
   elements: str
   sample: [charts/cache]
+mesh:
+  description: With O(mesh), whether the running release still refuses callers outside the mesh.
+  returned: success
+  type: bool
 """

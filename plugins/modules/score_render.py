@@ -159,6 +159,22 @@ options:
       tree:
         description: Folder of the environment in a tree that M(slipway.platform.manifest_tree) writes. Once it has manifests, it replaces the cluster.
         type: path
+  mesh:
+    description: Puts the pods into Istio's ambient mesh, and adds an AuthorizationPolicy for each rule of the NetworkPolicies.
+    type: dict
+    version_added: 0.1.0
+    suboptions:
+      mode:
+        description: With V(permissive), the policies refuse nothing yet. With V(disable), the pods also stay outside the mesh.
+        type: str
+        choices: [strict, permissive, disable]
+        default: strict
+      members:
+        description: >-
+          ServiceAccount of the gateway and of the reader of metrics, by their namespaces, if they are in the mesh. Other callers may send plain text to
+          the ports that are open to them.
+        type: dict
+        default: {}
   stand_ins:
     description: Whether to write V(not-yet-provisioned) for a missing binding, gateway, login or storage class, instead of failing. Only for previews.
     type: bool

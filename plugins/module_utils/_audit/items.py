@@ -67,7 +67,7 @@ ITEMS = (
     Item(32, "secret-store", _CLUSTER, "A store manages the secrets", "fill Secrets from a store, such as AWS Secrets Manager or Vault", True),
     Item(33, "ingress", _CLUSTER, "Requests enter at one point, over HTTPS", "run a Gateway or an ingress controller, with a certificate"),
     Item(34, "api-gateway", _CLUSTER, "A gateway routes, limits and authenticates requests", "put logins or rate limits in front of the routes", True),
-    Item(35, "service-mesh", _CLUSTER, "A mesh protects calls between services", "add the services to a mesh, such as Linkerd or Istio"),
+    Item(35, "service-mesh", _CLUSTER, "A mesh protects calls between services", "set slipway_mesh: istio, or add the services to another mesh"),
     Item(
         36, "catalogue", _CLUSTER, "Services get their dependencies by declaration", "offer databases and queues as resources that a service can ask for", True
     ),

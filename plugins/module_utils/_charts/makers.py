@@ -22,7 +22,15 @@ class Chart:
     running: str = ""
 
 
+def _istio(chart: str) -> Chart:
+    return Chart("https://blob.istio.io/istio-release/charts", chart, "1.31.6", "istio-system", "app=istiod")
+
+
 CHARTS: Mapping[str, Chart] = {
+    "istio-base": _istio("base"),
+    "istiod": _istio("istiod"),
+    "istio-cni": _istio("cni"),
+    "ztunnel": _istio("ztunnel"),
     "velero": Chart("https://vmware-tanzu.github.io/helm-charts", "velero", "12.1.0", "velero", "component=velero"),
 }
 """By the name of the release, in the order of installation."""

@@ -24,7 +24,7 @@ COMMON = "environment"
 
 _VARIABLES = {
     COMMON: (
-        *("slipway_namespace", "slipway_domain", "slipway_login", "cluster_provider"),
+        *("slipway_namespace", "slipway_domain", "slipway_login", "slipway_mesh", "slipway_mesh_mode", "cluster_provider"),
         *("aws_account_id", "aws_region", "aws_tags", "aws_network", "aws_cluster_environment", "aws_registry_environment"),
     ),
     "secrets": ("slipway_secrets",),

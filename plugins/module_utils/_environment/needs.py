@@ -99,9 +99,9 @@ class Run:
         both = {"observability", "release"} <= set(replace(self, stage="build").roles)
         return self.first and both and settings.cluster_provider == "kind" and environment.observed and not scales
 
-    def keeping(self, results: Results) -> list[str]:
-        """Return the roles, among those that the tags select, that keep something only for a release."""
-        return [role for role in replace(self, needs=None, stage="build").roles if results.of(role).get("kept")]
+    def keeping(self, results: Results, in_mesh: Sequence[str] = ()) -> list[str]:
+        """Return the roles, among those that the tags select, that keep something only for a release. ``in_mesh``: those that keep their pods there."""
+        return [role for role in replace(self, needs=None, stage="build").roles if results.of(role).get("kept") or role in in_mesh]
 
     def absent(self, settings: Settings, results: Results) -> list[str]:
         """Return the needed results that neither an earlier run stored nor this run creates."""

@@ -47,6 +47,8 @@ class Settings:
     slipway_backups: Mapping[str, Any] = field(default_factory=dict)
     slipway_sleep: Mapping[str, Any] = field(default_factory=dict)
     slipway_admission: Mapping[str, Any] = field(default_factory=dict)
+    slipway_mesh: str = "none"
+    slipway_mesh_mode: str = "strict"
     slipway_project_dir: str = ""
     slipway_images_lock: str = ""
     slipway_state_dir: str = ""

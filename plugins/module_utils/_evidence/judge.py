@@ -109,7 +109,7 @@ class Network:
     """The results of connections. ``allowed``: whether each needed peer answered the service's pod, by name.
 
     The others are True if the outside address answered the service's pod (``outside``), a pod without policies (``control``), and that pod under a policy
-    that denies everything (``denied``). ``failures``: why needed peers did not answer.
+    that denies everything (``denied``). ``failures``: why needed peers did not answer. ``unsure``: silent peers whose protocol is unknown.
     """
 
     allowed: Mapping[str, bool]
@@ -117,6 +117,7 @@ class Network:
     control: bool
     denied: bool
     failures: Sequence[str] = ()
+    unsure: Sequence[str] = ()
 
 
 def network(seen: Network) -> Judgement:
@@ -131,6 +132,8 @@ def network(seen: Network) -> Judgement:
         return Judgement(UNKNOWN, f"{answered}; {UNENFORCED}: a pod under a policy that denies everything still reached the outside address")
     if seen.outside:
         return Judgement(FAIL, f"{answered}; so did the outside address, although the cluster enforces policies: the service's policies allow it")
+    if seen.unsure:
+        return Judgement(UNKNOWN, f"{' and '.join(seen.unsure)} did not answer a request in HTTP, and in the mesh a bare connection proves nothing")
     return Judgement(PASS, f"{answered}; the outside address did not answer it, but answered a pod without policies")
 
 

@@ -32,6 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject
     Subject,
     is_ready,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.execute import Target
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
@@ -43,7 +44,10 @@ DENY_SECONDS = 10.0
 # A resource of another type, or that the inventory provides, may speak any protocol, so a connection is enough. These get a message that they answer:
 # an SSLRequest (PostgreSQL protocol §55.2.10) with S or N, PING with PONG or NOAUTH.
 GREETING = {"postgresql": bytes.fromhex("0000000804d2162f"), "redis": b"PING\r\n", "outside": b"slipway\n", "tcp": b"\r\n", "provided": b""}
-
+# In a mesh, the node accepts every connection. Most servers answer this, if only with an error.
+_HTTP = b"GET /.well-known/slipway-verify HTTP/1.0\r\n\r\n"
+IDLE = "free"
+"""The container of a pod that only makes connections."""
 
 ENTRIES = ("type", "host", "port")  # of a binding; only these are read, and they are not secret
 
@@ -69,18 +73,22 @@ class Outside:
 def check(cluster: Cluster, subject: Subject, needed: Sequence[Peer], python: Sequence[str]) -> tuple[Judgement, dict[str, Any]]:
     """Try the needed peers and the outside address from the service's pod, and the outside address from a pod without policies."""
     with listener(node_address(cluster)) as outside, _free_pod(cluster, subject, python) as free:
-        inside = _connect(cluster, subject.target, [*needed, outside.peer], python)
-        control = _connect(cluster, free, [outside.peer], python)
+        meshed = any(map(mesh.captured, subject.pods[:1]))
+        inside = connect(cluster, subject.target, [*needed, outside.peer], python, answers=meshed)
+        control = connect(cluster, free, [outside.peer], python)
         denied = control
         if _answered(control, outside):
             cluster.client.create(NETWORK_POLICY, _deny_all(free.namespace))
             # A policy needs a moment to reach the node. If the cluster does not enforce policies, this waits until the deadline.
-            cluster.wait(lambda: not _answered(_connect(cluster, free, [outside.peer], python, 1.0), outside), DENY_SECONDS, 0.5)
-            denied = _connect(cluster, free, [outside.peer], python, 2.0)
+            cluster.wait(lambda: not _answered(connect(cluster, free, [outside.peer], python, 1.0), outside), DENY_SECONDS, 0.5)
+            denied = connect(cluster, free, [outside.peer], python, 2.0)
     seen = {"outside": asdict(outside.peer), "from_service": inside, "from_free_pod": control, "from_denied_pod": denied}
-    allowed = {peer.name: bool(result["answer"]) for peer, result in zip(needed, inside, strict=False)}
-    failures = [result["error"] for result in inside[: len(needed)] if not result["answer"]]
-    return judge.network(judge.Network(allowed, _answered(inside, outside), _answered(control, outside), _answered(denied, outside), failures)), seen
+    tried = list(zip(needed, inside, strict=False))
+    unsure = [peer for peer, result in tried if meshed and peer.type == "provided" and peer.name not in GREETING and not result["answer"]]
+    allowed = {peer.name: bool(result["answer"]) for peer, result in tried if peer not in unsure}
+    failures = [result["error"] for peer, result in tried if not result["answer"] and peer not in unsure]
+    answers = (_answered(inside, outside), _answered(control, outside), _answered(denied, outside))
+    return judge.network(judge.Network(allowed, *answers, failures, [peer.name for peer in unsure])), seen
 
 
 def bound(cluster: Cluster, subject: Subject) -> list[Peer]:
@@ -142,8 +150,17 @@ def _answered(results: Sequence[dict[str, Any]], outside: Outside) -> bool:
     return any(result["name"] == "outside" and result["answer"] == outside.word for result in results)
 
 
-def _connect(cluster: Cluster, target: Target, peers: Sequence[Peer], python: Sequence[str], timeout: float = CONNECT_SECONDS) -> list[dict[str, Any]]:
-    asked = [{"name": p.name, "host": p.host, "port": p.port, "send": GREETING.get(p.type, GREETING["provided"]).hex(), "timeout": timeout} for p in peers]
+def _greeting(peer: Peer, answers: bool) -> bytes:
+    """Return the message for a server. The name of a provided one is its type."""
+    known = GREETING.get(peer.type, b"")
+    return known or GREETING.get(peer.name) or _HTTP if answers else known
+
+
+def connect(
+    cluster: Cluster, target: Target, peers: Sequence[Peer], python: Sequence[str], timeout: float = CONNECT_SECONDS, answers: bool = False
+) -> list[dict[str, Any]]:
+    """Try the peers from a pod. With ``answers``, a bare connection counts for none of them."""
+    asked = [{"name": p.name, "host": p.host, "port": p.port, "send": _greeting(p, answers).hex(), "timeout": timeout} for p in peers]
     printed = cluster.execute(target, [*python, "-c", programs.CONNECT, json.dumps(asked)], timeout * len(asked) + 15)
     return [read_json(line, "the pod's answer") for line in printed.splitlines()]
 
@@ -154,31 +171,30 @@ def _free_pod(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iter
     namespace = f"slipway-verify-{secrets.token_hex(4)}"
     cluster.client.create(NAMESPACE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
     try:
-        names = []
         for entry in subject.deployment["spec"]["template"]["spec"].get("imagePullSecrets", []):
             secret = cluster.need(SECRET, subject.namespace, entry["name"])
             cluster.client.create(SECRET, {key: secret[key] for key in ("type", "data")} | _meta("v1", "Secret", namespace, entry["name"]))
-            names.append({"name": entry["name"]})
-        cluster.client.create(POD, _pod(subject, namespace, python, names))
+        cluster.client.create(POD, _meta("v1", "Pod", namespace, "free") | {"spec": idle_pod(subject, python)})
         if cluster.wait(lambda: is_ready(cluster.need(POD, namespace, "free")), POD_SECONDS, 0.3) is None:
             raise NotReady(f"the pod {namespace}/free, which checks the outside address, was not ready within {POD_SECONDS:.0f} s")
-        yield Target(namespace, "free", "free")
+        yield Target(namespace, "free", IDLE)
     finally:
         cluster.client.delete(NAMESPACE, None, namespace)
 
 
-def _pod(subject: Subject, namespace: str, python: Sequence[str], pull_secrets: list[dict[str, str]]) -> Object:
+def idle_pod(subject: Subject, python: Sequence[str]) -> Object:
+    """Return the specification of a pod with the service's image that only waits."""
     template = subject.deployment["spec"]["template"]["spec"]
     container = {
-        "name": "free",
+        "name": IDLE,
         "image": subject.container["image"],
         "command": [*python, "-c", programs.IDLE],
         "securityContext": subject.container.get("securityContext", {}),
         "resources": {"requests": {"cpu": "10m", "memory": "32Mi"}, "limits": {"memory": "64Mi"}},
     }
-    spec = {
+    return {
         "containers": [container],
-        "imagePullSecrets": pull_secrets,
+        "imagePullSecrets": template.get("imagePullSecrets", []),
         "securityContext": template.get("securityContext", {}),
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
@@ -186,7 +202,6 @@ def _pod(subject: Subject, namespace: str, python: Sequence[str], pull_secrets: 
         "terminationGracePeriodSeconds": 1,
         "activeDeadlineSeconds": 300,  # ends the pod if this program is killed
     }
-    return _meta("v1", "Pod", namespace, "free") | {"spec": spec}
 
 
 def _deny_all(namespace: str) -> Object:

@@ -21,6 +21,22 @@ for probe in json.loads(sys.argv[1]):
 With nothing to send, a connection is enough.
 """
 
+IDENTITY = """
+import json, socket, ssl, sys
+asked, identity, error = json.loads(sys.argv[1]), "", ""
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+context.check_hostname = False
+context.load_verify_locations(cadata=asked["ca"])
+context.set_alpn_protocols(["h2"])
+try:
+    with context.wrap_socket(socket.create_connection((asked["host"], asked["port"]), timeout=asked["timeout"])) as connection:
+        identity = " ".join(value for kind, value in connection.getpeercert().get("subjectAltName", ()) if kind == "URI")
+except OSError as failure:
+    error = type(failure).__name__ + ": " + str(failure)
+print(json.dumps({"identity": identity, "error": error}))
+"""
+"""Argument: {host, port, ca (PEM), timeout (s)}. Prints {identity, error}. In TLS 1.3, a server shows its certificate before it refuses a client."""
+
 DIGEST = """
 import hashlib, hmac, json, os, sys
 asked = json.loads(sys.stdin.readline())

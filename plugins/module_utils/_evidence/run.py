@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._evidence import 
     busy,
     cloudwatch,
     evidence,
+    mesh,
     network,
     observed,
     readiness,
@@ -39,6 +40,7 @@ Say = Callable[[str], None]
 _CLAIMS = {
     "readiness": readiness.CLAIM,
     "network": network.CLAIM,
+    "mesh": mesh.CLAIM,
     "secrets": secret.CLAIM,
     "admission": admission.CLAIM,
     "observability": observed.CLAIM,
@@ -48,7 +50,7 @@ _NOT_TRIED = {"readiness": readiness.NOT_TRIED, "observability": observed.NOT_TR
 _BY_URL = ("readiness", "observability", "rollout")
 _AT_THE_LOGIN = "; the company's login answered, because the check has no account for the service behind it"
 DEFAULT = ("readiness", "network", "secrets", "admission")
-CHECKS = (*DEFAULT, "observability", "rollout")
+CHECKS = (*DEFAULT, "mesh", "observability", "rollout")
 
 
 @dataclass(frozen=True)
@@ -186,6 +188,8 @@ def _carry_out(name: str, request: Request, cluster: Cluster, subject: Subject, 
     if name == "observability":
         behind = () if request.guarded else (subject.service, *request.calls)
         return observed.check(cluster, subject, request.url, request.ca_file, request.observability, behind)
+    if name == "mesh":
+        return mesh.check(cluster, subject, request.python)
     if name == "network":
         return network.check(cluster, subject, [*network.bound(cluster, subject), *request.peers], request.python)
     return secret.check(cluster, subject, request.store_namespace, request.python)
@@ -213,6 +217,7 @@ def _asked(name: str, request: Request) -> tuple[str, ...]:
             "from a pod without policies: the same listener",
             "from that pod under a policy that denies everything: the same listener",
         ),
+        "mesh": mesh.ASKED,
         "secrets": (f"hashed in the pod, in namespace {request.namespace} and in namespace {request.store_namespace}, with a key that was thrown away",),
         "admission": (f"server-side dry run of pods in namespace {request.namespace}: a violating pod for each rule, and a compliant pod",),
         "observability": (
@@ -237,6 +242,7 @@ def _replay(name: str, request: Request) -> tuple[str, ...]:
             f"{inside} {shlex.join(request.restore_command)}",
         ),
         "network": (f"{inside} {python} -c 'import socket, sys; socket.create_connection(sys.argv[1:], 5)' HOST PORT",),
+        "mesh": (f"{kubectl} get peerauthentications,authorizationpolicies --output yaml",),
         "secrets": (f"{inside} {python} -c 'import hashlib, sys; print(hashlib.sha256(open(sys.argv[1], \"rb\").read()).hexdigest())' FILE",),
         "admission": (f"{kubectl} run probe --image=registry.invalid/probe:none --dry-run=server",),
         "observability": (f"curl --header 'X-Request-Id: ID' {shlex.quote(request.url)}  # then search for ID on the pages with the logs",),

@@ -50,6 +50,7 @@ _NEEDS: Mapping[str, Choices] = {
     r"ingress_(\w+_node_port|replicas|topology_key|gateway_api|scrape_namespaces|trace_ratio|issuer|acme|certificate_\w+|rate_\w+|body_limit|read_timeout"
     r"|routes|program|image)": _TRAEFIK,
     r"ingress_(idle_timeout|backend_timeout|drain_seconds|hsts_seconds|keep_hostnames|timeout)": {"ingress_provider": ("local", "aws")},
+    r"slipway_mesh_mode": {"slipway_mesh": ("istio",)},
     r"ingress_acme": {"ingress_issuer": ("acme",)},
     r"observability_(?!profile\Z)\w+": {"observability_profile": PROFILES[1:]},
     r"observability_(storage_class|\w+_gib|metrics_retention|verify_kubelets|spans_per_second)": {"observability_provider": ("local",)},

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._environment.infrastructure import role_inputs
+from ansible_collections.slipway.platform.plugins.module_utils._environment.mesh import MESHES, MODES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import PROVIDERS, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._limits import MANIFESTS, read_text
 
@@ -67,6 +68,8 @@ _OF_PLAYBOOKS: Mapping[str, tuple[str, Option]] = {
     ),
     "slipway_sleep": ("Whether C(sleep.yml) may stop the environment, and the hours in which a schedule keeps it awake.", {"like": "_sleep.options.VARIABLE"}),
     "slipway_admission": ("Makes the cluster admit only released images, and these C(images), beside the services.", {"like": "_serving.options.ADMISSION"}),
+    "slipway_mesh": ("Service mesh. V(istio) gives strict mutual TLS between the gateway and the services.", {"choices": list(MESHES)}),
+    "slipway_mesh_mode": ("A step into the mesh or out of it, for a cluster that pulls its state.", {"choices": list(MODES)}),
     "slipway_project_dir": ("Base folder for the relative paths of services and charts.", {}),
     "slipway_images_lock": ("File with the digests of images that services name by tag. Defaults to C(images.lock.yml) in the project.", {}),
     "slipway_state_dir": ("Folder for the environment's files on this machine.", {}),

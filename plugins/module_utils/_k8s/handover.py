@@ -9,17 +9,19 @@ A plain apply changes Services, NetworkPolicies and routes before the new pods a
 3. Remove the old addresses, and wait until the gateway knows.
 4. Remove all the rest.
 
-The steps start from the live objects. So they also lead back after a failure, and on after an interruption.
+The steps start from the live objects. So they also lead back after a failure, and on after an interruption. Pods that join or leave the mesh do so in the
+first step (joining.py), and the mesh becomes strict after the last.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import reduce
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import plan, refresh
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import joining, mesh, plan, refresh
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import Needs
@@ -34,11 +36,15 @@ Objects = Mapping[tuple[str, str], Object]
 
 @dataclass(frozen=True)
 class Added:
-    """A release that serves. ``rest``: the steps that remove what only the old one needed; ``pause``: seconds before the last of them."""
+    """A release that serves. ``rest``: the steps that remove what only the old one needed; ``pause``: seconds before the last of them.
+
+    ``strict``: a further step that closes the gate of the mesh.
+    """
 
     result: engine.Result
     rest: tuple[plan.Request, ...] = ()
     pause: float = 0.0
+    strict: plan.Request | None = None
 
 
 def apply(client: Client, request: plan.Request, progress: Progress) -> engine.Result:
@@ -53,18 +59,26 @@ def add(client: Client, request: plan.Request, progress: Progress) -> Added:
     client.until = client.clock() + request.timeout
     planned = plan.plan(client, request)
     live = {(key.kind, key.name): each for key, each in planned.members.items() if key.namespace == request.namespace}
-    starting, serving, leaving = steps(live, request.manifests, request.namespace)
+    if (possible := mesh.possible(live.values(), request.manifests, request.namespace)) != request.manifests:
+        request = replace(request, manifests=possible)
+        planned = plan.plan(client, request)
+    meanwhile = mesh.meanwhile(live.values(), request.manifests, request.namespace)
+    starting, serving, leaving = steps(live, meanwhile, request.namespace)
     gone = plan.obsolete(planned) if request.prune else {}
-    if starting == serving == leaving == request.manifests and not any(key.kind in _SERVING for key in gone):
+    crossing = mesh.is_ours(meanwhile) and any(mesh.crosses(live.get(id_of(m)), m) for m in meanwhile)
+    if starting == serving == leaving == request.manifests and not any(key.kind in _SERVING for key in gone) and not crossing:
         return Added(refresh.apply(client, request, progress, planned))
     _free_volumes(client, request, gone.values(), progress)
     # An autoscaler that its workload loses must go first, or it would undo the manifest's number of pods.
     keep = frozenset(key for key in planned.members if key.kind != "HorizontalPodAutoscaler" or _scaled(planned.members[key]) in map(id_of, gone.values()))
-    done = refresh.apply(client, replace(request, manifests=starting, keep=keep), progress)
+    start = replace(request, manifests=starting, keep=keep)
+    done = reduce(joined, joining.cross(client, start, live, progress)) if crossing else refresh.apply(client, start, progress)
     if serving != starting:
         done = joined(done, engine.apply(client, replace(request, manifests=serving, keep=keep), progress))
     unrouted = replace(request, manifests=leaving, keep=frozenset(key for key in keep if key.kind not in _ROUTES))
     first = (unrouted,) if leaving != serving or any(key.kind in _ROUTES for key in gone) else ()
+    if meanwhile != request.manifests and mesh.is_closed(request.manifests):
+        return Added(done, (*first, replace(request, manifests=meanwhile)), _leave_seconds(live), request)
     return Added(done, (*first, request), _leave_seconds(live))
 
 
@@ -74,9 +88,11 @@ def remove(client: Client, added: Added, progress: Progress, overtaken: Callable
     ``overtaken``, for a release that is recorded as complete, tells whether another one has begun since. That one removes the rest.
     """
     done = added.result
-    for request in added.rest:
+    for request in (*added.rest, *filter(None, [added.strict])):
         if request is added.rest[-1] and added.pause:
             client.sleep(added.pause)
+        if request is added.strict and (obstacle := joining.obstacle(client, request, progress)):
+            return replace(done, warnings=[*done.warnings, obstacle])
         client.until = None
         if overtaken and overtaken():
             break
@@ -135,6 +151,8 @@ def steps(live: Objects, manifests: Sequence[Object], namespace: str) -> tuple[t
             both[kind, name] = _policy(live[kind, name], wanted[kind, name])
         elif kind == "Service":
             both |= _service(name, live, both)
+        elif kind == mesh.AUTHENTICATION.kind:
+            both[kind, name] = mesh.with_ports_of(live[kind, name], wanted[kind, name])
     routes = {key: route for key, route in wanted.items() if key[0] in _ROUTES}
     waiting = {key for key, route in routes.items() if _takes_requests(route, live)}
     widened = {key: _route(live[key], routes[key]) for key in waiting if key in live and key[0] == "HTTPRoute"}

@@ -127,6 +127,8 @@ def wave(kind: Kind) -> int:
         return FOUNDATIONS
     if kind.kind == "Job":
         return JOBS
+    if kind.group == "security.istio.io":  # like NetworkPolicies, these must admit a pod from its start
+        return CONFIGURATION
     if kind.kind in _WORKLOAD_KINDS or (kind.group, kind.version, kind.kind) not in BUILT_IN:
         return WORKLOADS
     return CONFIGURATION

@@ -53,6 +53,7 @@ RELEASE_NEEDS_INFO: dict[str, Any] = {
     "gateway_namespace": {"type": "str", "default": ""},
     "hostnames": {"type": "list", "elements": "str", "default": []},
     "charts": {"type": "list", "elements": "str", "default": []},
+    "mesh": {"type": "bool", "default": False},
 }
 RELEASE_INFO: dict[str, Any] = {
     "kubeconfig": {"type": "path", "required": True},

@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 
 NAME = "app.kubernetes.io/name"
@@ -93,8 +94,11 @@ class Change:
         return not self.parts or part_of(manifest) in self.parts
 
     def leaves(self, manifest: Object) -> bool:
-        """Tell whether the run neither writes nor removes an object. Every run writes the NetworkPolicies of services, since they admit other services."""
-        if part_of(manifest) in self.parts or _of_service(manifest, "NetworkPolicy"):
+        """Tell whether the run neither writes nor removes an object.
+
+        Every run writes the NetworkPolicies of services and the gate of the mesh, since they admit other services.
+        """
+        if part_of(manifest) in self.parts or _of_service(manifest, "NetworkPolicy") or mesh.in_gate(manifest):
             return False
         return self.alone or part_of(manifest) in self.held or (self.back and manifest["kind"] == "Job")
 

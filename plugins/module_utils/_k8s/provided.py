@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Container, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, plan
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import mesh, needs, plan
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object
@@ -33,6 +33,7 @@ class Kept:
     hostnames: list[str]
     charts: list[str]
     changed: bool = False
+    mesh: bool = False
 
 
 def keeping(client: Client, request: plan.Request) -> tuple[plan.Request, list[dict[str, str]]]:
@@ -123,6 +124,12 @@ def charts(client: Client, namespaces: Sequence[str], leaving: Sequence[str]) ->
         return any(each.calls(service, namespace) for each in needed for service in own)
 
     return sorted(filter(called, leaving))
+
+
+def mesh_needed(client: Client, namespaces: Sequence[str]) -> bool:
+    """Tell whether a release refuses callers outside the mesh now. An earlier revision needs nothing: it stays open while a caller is outside."""
+    kinds = (mesh.AUTHENTICATION, mesh.AUTHORIZATION)
+    return any(mesh.refuses(found) for namespace in namespaces for kind in kinds if (found := client.get(kind, namespace, mesh.GATE)))
 
 
 def refuse_lacking(client: Client, namespace: str, back: Revision, now: Revision | None, progress: Progress) -> None:

@@ -78,7 +78,8 @@ def release_needs_info(params: dict[str, Any], check_mode: bool, progress: Progr
         return provided.Kept([], [])
     client, namespaces, gateway = Client(connect(Path(params["kubeconfig"]))), params["namespaces"], params["gateway_namespace"]
     hostnames = provided.hostnames(client, namespaces, gateway, params["hostnames"]) if gateway else []
-    return provided.Kept(hostnames, provided.charts(client, namespaces, params["charts"]))
+    mesh = bool(params.get("mesh")) and provided.mesh_needed(client, namespaces)
+    return provided.Kept(hostnames, provided.charts(client, namespaces, params["charts"]), mesh=mesh)
 
 
 def _request(params: Mapping[str, Any], manifests: Sequence[Object], check: bool) -> Request:

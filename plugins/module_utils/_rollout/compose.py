@@ -25,7 +25,8 @@ NEXT = "next"
 COMPONENT = "app.kubernetes.io/component"
 SERVICE, _MIGRATION = "service", "migration"
 _LONGEST = 63 - len(f"-{NEXT}")
-_CONTENT = ("ConfigMap", "PersistentVolumeClaim", "Job")
+_DOUBLED = ("Deployment", "Service", "NetworkPolicy", "PeerAuthentication")
+_CONTENT = ("ConfigMap", "PersistentVolumeClaim", "Job", "AuthorizationPolicy")
 """Kinds that both versions may need at the same time. Their names differ if their content does, except for feature flags, which change for both."""
 
 
@@ -63,7 +64,7 @@ def compose(old: Sequence[Object], new: Sequence[Object], shares: Mapping[str, S
         before, after = ([m for m in each if service_of(m) == service] for each in (old, new))
         if not share.last:
             kept += [_kept_large(m, share.old) for m in _old_version(before, after)]
-        kept += [_beside(m, service, share) for m in after if m["kind"] in ("Deployment", "Service", "NetworkPolicy") and _component(m) == SERVICE]
+        kept += [_beside(m, service, share) for m in after if m["kind"] in _DOUBLED and _component(m) == SERVICE]
         kept += _routes(after if share.last else before, after, service, share)
     kept += _still_called(old, new, shares)
     _refuse_duplicates(kept, shares)

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._score import (
     enforced,
     inputs,
     login,
+    mesh,
     render,
     rollout,
     routing,
@@ -45,6 +46,7 @@ class Request:
     stand_ins: bool = False
     released: Mapping[str, Mapping[str, Any]] | None = None
     existing: Mapping[str, Any] | None = None
+    mesh: Mapping[str, Any] | None = None
 
 
 @dataclass(frozen=True)
@@ -90,7 +92,9 @@ def render_request(request: Request) -> Rendered:
     if not request.stand_ins:  # provisioning reads the gateway again
         enforced.check(found)
     found, warnings = claims.assign(found, claims.existing(request.existing, request.namespace, workloads))
-    definitions = render.render_all(found, settings, request.namespace_objects)
+    definitions, meshed = render.render_all(found, settings, request.namespace_objects), mesh.Mesh.of(request.mesh)
+    definitions = mesh.enclose(definitions, request.namespace, meshed) if meshed else definitions
+    warnings += mesh.warnings((request.existing or {}).get("tree"), meshed)
     strategies = [each for each in map(rollout.strategy, found) if each]
     warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
     return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))

@@ -73,6 +73,10 @@ SCORE_RENDER: dict[str, Any] = {
     "namespace_objects": {"type": "bool", "default": True},
     "imported": {"type": "dict", "default": {}},
     "existing": {"type": "dict", "options": {"kubeconfig": {"type": "path"}, "tree": {"type": "path"}}},
+    "mesh": {
+        "type": "dict",
+        "options": {"mode": {"type": "str", "choices": ["strict", "permissive", "disable"], "default": "strict"}, "members": {"type": "dict", "default": {}}},
+    },
     "stand_ins": {"type": "bool", "default": False},
 }
 

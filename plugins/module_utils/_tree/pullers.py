@@ -18,12 +18,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import In
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import DATA_KINDS, Object
 
 FIRST = (
+    "AuthorizationPolicy",
     "ConfigMap",
     "ExternalSecret",
     "Job",
     "LimitRange",
     "Namespace",
     "NetworkPolicy",
+    "PeerAuthentication",
     "ResourceQuota",
     "Role",
     "RoleBinding",

@@ -57,6 +57,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      charts_only:
+        description: Names of the wanted charts that are installed or upgraded now. The others wait for a later run of the role, and nothing is removed.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.1.0
       charts_helm:
         description: Path of the program C(helm). If empty, the role downloads Helm 3 once for this machine, or compiles it on arm64.
         type: path

@@ -45,7 +45,7 @@
         values: "{{ item.get('values') or {} }}" # without the key, item['values'] is the dictionary's method
         atomic: true
         timeout: "{{ charts_timeout }}s"
-      loop: "{{ charts_wanted | zip(__charts_named) | selectattr(1, 'in', __charts_asked) | map('first') }}"
+      loop: "{{ __charts_wanted | zip(__charts_named) | selectattr(1, 'in', __charts_asked) | map('first') }}"
       loop_control:
         label: "{{ item.name }}"
 

@@ -1,9 +1,10 @@
 ---
 __charts_helm: "{{ charts_helm or __charts_downloaded.path or __charts_compiled.programs.helm.path }}"
 
+__charts_wanted: "{{ charts_wanted | selectattr('name', 'in', charts_only) if charts_only else charts_wanted }}"
 __charts_releases: >-
   {%- set items = [] -%}
-  {%- for item in charts_wanted -%}
+  {%- for item in __charts_wanted -%}
   {%-   set _ = items.append({'name': item.name, 'namespace': item.get('namespace') or charts_namespace, 'adopt': item.get('adopt') or false,
                               'unless_running': item.get('unless_running') or ''}) -%}
   {%- endfor -%}
@@ -15,7 +16,7 @@ __charts_found: "{{ __charts_named | select('in', __charts_before.found | defaul
 __charts_asked: "{{ __charts_named | reject('in', __charts_found) }}"
 __charts_known: "{{ (__charts_list.resources | default([]) | map(attribute='data.installed') | first | default('')) | split }}"
 __charts_claimed: "{{ dict(__charts_asked | product([''])) | combine(__charts_before.ours) }}"
-__charts_unasked: "{{ __charts_before.ours | default({}) | list | difference(__charts_asked) }}"
+__charts_unasked: "{{ [] if charts_only else __charts_before.ours | default({}) | list | difference(__charts_asked) }}"
 __charts_left: "{{ __charts_unasked | difference(__charts_before.shared | default([])) }}"
 __charts_kept: "{{ __charts_left | intersect(__charts_needed.charts | default([])) | sort }}"
 

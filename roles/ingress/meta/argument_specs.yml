@@ -130,6 +130,11 @@ argument_specs:
         elements: str
         description: Namespaces whose pods may read the gateway's metrics, for V(local).
         default: [observability]
+      ingress_mesh:
+        type: bool
+        description: Whether the gateway's pods are in Istio's ambient mesh, for V(local). Users still reach them without a certificate of the mesh.
+        default: false
+        version_added: 0.1.0
       ingress_login:
         description: >-
           The company's login (OpenID Connect) for services that ask for one. The role builds the image of the proxy that guards them.

@@ -84,6 +84,7 @@ __ingress_results:
     pod_labels: "{{ __ingress_labels }}"
     cidrs: []
     routes: "{{ ingress_routes }}"
+    mesh: "{{ ingress_mesh }}"
     http_port: "{{ ingress_http_port }}"
     https_port: "{{ ingress_https_port }}"
     issuer: "{{ ingress_issuer }}"

@@ -8,6 +8,7 @@ observability_services_namespace: ""
 observability_metrics: {}
 observability_backups: {}
 observability_sleeps: false
+observability_mesh: false
 observability_receivers: []
 observability_gateway: {}
 observability_hostname: ""

@@ -77,6 +77,11 @@ argument_specs:
         type: bool
         default: false
         version_added: 0.1.0
+      observability_mesh:
+        description: Whether the pod that reads the metrics is in Istio's ambient mesh, for V(local).
+        type: bool
+        default: false
+        version_added: 0.1.0
       observability_receivers:
         description: Receivers of alerts, as the module observability_config takes them. Without any, alerts are only shown on the pages.
         type: list

@@ -327,6 +327,7 @@ __observability_result_of:
     profile: "{{ __observability_profile }}"
     sleeps: "{{ observability_sleeps | bool }}"
     namespace: "{{ observability_namespace }}"
+    mesh: "{{ observability_mesh }}"
     url: "{{ __observability_url if observability_gateway else '' }}"
     login: {username: "{{ __observability_user }}", namespace: "{{ observability_store_namespace }}", secret: "{{ __observability_secret }}"}
     otlp: "{{ __observability_otlp }}"

@@ -17,6 +17,7 @@ release_rollout: ""
 release_rollout_by: ""
 release_author: ""
 release_scrape_namespaces: [observability]
+release_mesh: {}
 release_dns: []
 release_zones: []
 release_shared_storage_class: ""

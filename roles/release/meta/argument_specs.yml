@@ -112,6 +112,11 @@ argument_specs:
         elements: str
         default: [observability]
         version_added: 0.1.0
+      release_mesh:
+        description: The option C(mesh) of M(slipway.platform.score_render). If empty, the services are in no mesh.
+        type: dict
+        default: {}
+        version_added: 0.1.0
       release_dns:
         description: Addresses of DNS servers that do not run as pods, such as those on nodes of EKS Auto Mode. Services may reach port 53 at these addresses.
         type: list

@@ -11,6 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._audit.answer imp
 from ansible_collections.slipway.platform.plugins.module_utils._audit.judges.common import each_namespace, each_workload, name_of, program, selecting
 from ansible_collections.slipway.platform.plugins.module_utils._audit.snapshot import Scene
 from ansible_collections.slipway.platform.plugins.module_utils._audit.workloads import Workload, dig, named
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import mesh as istio
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 
 _GATEWAY_API = "gateway.networking.k8s.io"
@@ -180,5 +181,9 @@ def _meshed(scene: Scene, workload: Workload) -> Iterator[Fact]:
         owners = (scene.cluster.namespace(workload.namespace), workload.template)
         marks = {key: value for one in owners for part in ("labels", "annotations") for key, value in dig(one, "metadata", part).items()}
         promised = "" if workload.pods else next((name for (key, value), name in _INJECTED.items() if marks.get(key) == value), "")
-        mesh = "Istio" if marks.get("istio.io/dataplane-mode") == "ambient" else promised
+        ambient = marks.get(istio.LABEL) == istio.AMBIENT
+        if ambient and not all(istio.captured(pod) for pod in workload.pods if dig(pod, "status").get("phase") == "Running"):
+            yield failed(workload, "asks for Istio's mesh, but Istio has not taken its pods", "see that istio-cni and ztunnel run on each node")
+            return
+        mesh = "Istio" if ambient else promised
     yield configured(workload, f"is in the mesh of {mesh}") if mesh else failed(workload, _NO_MESH, "")

@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._audit.records.so
 from ansible_collections.slipway.platform.plugins.module_utils._evidence import judge
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.evidence import PASS
 from ansible_collections.slipway.platform.plugins.module_utils._http.site import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import mesh as istio
 from ansible_collections.slipway.platform.plugins.module_utils._login.provider import PREFIX
 
 _AGAIN = "run site.yml"
@@ -31,6 +32,17 @@ def network(records: Records) -> Iterator[Fact]:
             yield saved.tried(configured(service, _ONLY_READ), found, "network")
 
     return records.each(of)
+
+
+def mesh(records: Records) -> Iterator[Fact]:
+    """A mesh that Slipway did not set up is judged by its pods alone."""
+    if not records.given.get("mesh"):
+        return
+    kinds = (istio.AUTHENTICATION, istio.AUTHORIZATION)
+    if not istio.is_closed(one for kind in kinds if (one := records.client.get(kind, records.namespace, istio.GATE))):
+        yield failed(records, "its services accept plain text, or every caller in the mesh", f"{_AGAIN} without slipway_mesh_mode, and read its warnings")
+        return
+    yield from records.each(lambda service: [saved.tried(configured(service, "mutual TLS is strict"), saved.of(records, service, "mesh"), "mesh")])
 
 
 def readiness(records: Records) -> Iterator[Fact]:

@@ -35,12 +35,14 @@ JUDGES: Mapping[str, Callable[[Scene], Iterable[Fact]]] = {
     "secret-store": judge(services.secrets),
     "ingress": judge(services.https),
     "api-gateway": judge(services.gateway),
+    "service-mesh": judge(services.mesh),
     "catalogue": judge(services.catalogue),
     "single-sign-on": judge(services.sign_on),
 }
 
 PROBES: Mapping[str, str] = {
     "network": "opens connections from a pod of each service, and starts a copy of that pod in a namespace that it creates and removes",
+    "mesh": "starts two pods beside each service, and admits them to it for a minute; without slipway_mesh, it does nothing",
     "readiness": "makes one pod of each service unready for some seconds, while it sends requests to the service",
     "secrets": "runs a program in a pod of each service, which compares its secrets with the store by their hashes",
     "observability": "sends 20 requests to each service, and looks for them in metrics, logs and traces",

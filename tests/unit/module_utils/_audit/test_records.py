@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.status im
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._evidence import evidence, judge, run
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.cloudwatch import CloudWatch
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import admission, history
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import admission, history, mesh
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
@@ -73,11 +73,12 @@ class World:
         self.folder, self.servers, self.patch = folder, servers, patch
         self.policy: dict[str, Any] = {"environment": "prod", "from": "stage", "keys": {"ci": "ci.pub"}, "gates": dict(GATES)}
         self.said, self.said_at, self.signer, self.code = dict(SAID), EARLIER, CI, "ok"
-        self.checks = {name: {} for name in ("network", "readiness", "secrets", "observability")}
+        self.checks = {name: {} for name in ("network", "mesh", "readiness", "secrets", "observability")}
         self.drill: dict[str, Any] = {"passed": True, "finished": stamp(EARLIER), "rpo_seconds": 5, "rto_seconds": 60}
         self.backups: dict[str, Any] = {"store": {"bucket": "shop-backups", "region": "eu-west-1"}, "recipients": ["ci.pub"]}
         self.results: dict[str, Any] = {"observability": OURS, "kind": {"name": "kind"}}
         self.given: dict[str, Any] = {"receivers": ["on-call"], "login": {"issuer_url": "https://login", "access": [{"group": "ops"}]}}
+        self.given["mesh"], self.closed = "strict", True
         self.aws = {
             **{"MetricAlarms": [{"AlarmName": "prod/Down"}], "logGroups": [{"logGroupName": "application", "retentionInDays": 7}]},
             **{"DashboardEntries": [{"DashboardName": "prod_shop", "DashboardArn": "arn"}], "Subscriptions": [{"SubscriptionArn": "arn:1"}]},
@@ -130,6 +131,9 @@ class World:
     def _cluster(self) -> None:
         self.uid = self.put("Namespace", "", "kube-system")["metadata"].get("uid", "")
         self.put("Namespace", "", "shop")
+        for kind, made in zip((mesh.AUTHENTICATION, mesh.AUTHORIZATION), mesh.gate("shop", self.closed)[1:], strict=True):
+            self.api.define(kind.group, kind.kind, kind.plural, namespaced=True)
+            self.api.put(kind.path("shop", mesh.GATE), made)
         self.manifests = [self.deployment(self.image)]
         history.finish(self.client, "shop", "shop", history.begin(self.client, "shop", "shop", [], self.manifests, 0))
         self.put("Secret", "shop", "shop-db")
@@ -320,6 +324,9 @@ CASES: list[tuple[str, dict[str, Any], State, str]] = [
     ("api-gateway", {"missing": ["ConfigMap gateway"]}, FAILED, "limits no rate"),
     ("api-gateway", AWS, UNKNOWN, "AWS WAF"),
     ("catalogue", {"missing": ["Secret shop-db"]}, FAILED, "shop-db is gone"),
+    ("service-mesh", {"closed": False}, FAILED, "accept plain text"),
+    ("service-mesh", _check("mesh", verdict="FAIL"), FAILED, "it was seen"),
+    ("service-mesh", {"checks": {}}, CONFIGURED, "probes=mesh"),
     ("single-sign-on", {"given": {"login": {}}}, FAILED, "only its kubeconfig"),
     ("single-sign-on", {"missing": ["ClusterRoleBinding admins"]}, FAILED, "has no rights"),
 ]

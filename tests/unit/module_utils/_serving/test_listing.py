@@ -206,7 +206,7 @@ STARTERS = {
     "_backup/files": "the helper backup",
     "_sleep": "admission.NOTHING",
     "_k8s": "copies of the release's pods, and dry runs",
-    "_evidence": "dry runs, and a namespace of its own",
+    "_evidence": "dry runs, the release's image, and a namespace of its own",
     **dict.fromkeys(("_backup/drill", "_backup/postgres", "_kind", "_servers"), "other namespaces"),
 }
 

@@ -1,0 +1,237 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The running environment joins the real Istio, works in it, and leaves it. docs/mesh.md describes the settings ISTIO_CHARTS and ISTIO_IMAGES."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import tarfile
+import time
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command, _podman
+from ansible_collections.slipway.platform.plugins.module_utils._evidence import mesh as evidence
+from ansible_collections.slipway.platform.plugins.module_utils._evidence import network, run
+from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Subject
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, mesh
+from ansible_collections.slipway.platform.plugins.module_utils._kind.engine import IMPORT, Engine
+from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
+from support.load import load
+from support.playbooks import ansible_playbook
+
+pytestmark = [
+    pytest.mark.in_order,
+    pytest.mark.skipif(
+        not (os.environ.get("ISTIO_CHARTS") and os.environ.get("ISTIO_IMAGES")),
+        reason="no package registry has ztunnel: set ISTIO_CHARTS and ISTIO_IMAGES (docs/mesh.md)",
+    ),
+]
+
+CHARTS = {
+    "istio-base": ("base", ""),
+    "istiod": ("istio-control/istio-discovery", "pilot"),
+    "istio-cni": ("istio-cni", "install-cni"),
+    "ztunnel": ("ztunnel",) * 2,
+}
+ROLES = ("--tags", "charts,ingress,observability,release")
+PYTHON = ["/usr/bin/python3.11"]
+STILL_OPEN = "still accept plain text"
+CALL = "import os, urllib.request; print(urllib.request.urlopen(os.environ['HELLO_URL'], timeout=20).status)"
+SERVICES = [{"name": "hello", "source": "examples/hello", "replicas": 2, "autoscaling": False}, {"name": "herald", "source": "examples/herald", "replicas": 2}]
+
+
+@pytest.fixture(scope="module")
+def on(world):
+    """Load the images into the nodes, and return the variables that switch the mesh on."""
+    engine, charts = Engine(_command.find("podman", "podman"), _podman.environment(_artifacts.cache_dir())), []
+    for name, (folder, program) in CHARTS.items():
+        charts.append({"name": name, "chart": str(Path(os.environ["ISTIO_CHARTS"], folder))})
+        if program:
+            archive = Path(os.environ["ISTIO_IMAGES"], f"{program}.tar")
+            with tarfile.open(archive) as opened:
+                image = json.load(opened.extractfile("manifest.json"))[0]["RepoTags"][0]
+            for node in world.result("kind")["nodes"]:
+                engine.shell(node["name"], f"loading {image}", IMPORT, image, deadline=600, stdin=archive.read_bytes())
+            charts[-1]["values"] = {"image": image, "env": {"CLOUD_PLATFORM": "none"}}  # no look for a cloud's metadata
+    return {"slipway_mesh": "istio", "slipway_charts": charts}
+
+
+@pytest.fixture(scope="module")
+def counted():
+    """The requests of users during each change. The last test judges them, so that a busy machine fails no other."""
+    return {}
+
+
+@contextmanager
+def users(world, counted, change):
+    """Send ten requests a second through the gateway and herald to hello."""
+    with load(world.result("release")["services"]["herald"]["url"], world.result("ingress")["ca_file"], "--rate", "10") as seen:
+        yield
+    counted[change] = {key: seen[key] for key in ("requests", "failed", "first_failures")} | {"load_average": round(os.getloadavg()[1], 1)}
+    (world.state / "mesh-requests.json").write_text(json.dumps(counted, indent=1))
+
+
+def inside(world):
+    """Return the names of the programs whose pods Istio has taken."""
+    pods = [pod for pod in world.find("v1", "Pod") if pod["status"]["phase"] == "Running" and not pod["metadata"].get("deletionTimestamp")]
+    return {pod["metadata"]["labels"]["app.kubernetes.io/name"] for pod in pods if mesh.captured(pod)}
+
+
+def policies(world, namespace="hello"):
+    return [each for kind in (mesh.AUTHENTICATION, mesh.AUTHORIZATION) for each in world.find(kind.api_version, kind.kind, namespace)]
+
+
+def revision(world):
+    return history.current(history.read(world.client, "hello", "hello")).number
+
+
+def record(world, service, check):
+    return json.loads((world.state / f"evidence/hello.{service}.{check}.json").read_text())
+
+
+def checked(world, service="hello"):
+    cluster = run.connect(world.kubeconfig)
+    return evidence.check(cluster, Subject.of(cluster, "hello", service), PYTHON)
+
+
+def eventually(condition, seconds=240):
+    until = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < until
+        time.sleep(3)
+
+
+def test_a_join_that_is_killed_refuses_nobody_and_the_next_run_completes_it(world, on, counted):
+    def half_way():
+        time.sleep(1)
+        return any(mesh.labelled(each["spec"]["template"]) for each in world.find("apps/v1", "Deployment", "hello"))
+
+    assert "would be installed" not in world.succeed("site.yml", *ROLES, "--check", "--diff", **on)
+    assert not policies(world)
+    with users(world, counted, "join"):
+        killed = ansible_playbook("-i", world.inventory, "site.yml", *ROLES, extra=on, meanwhile=half_way, seconds=1800)
+        assert killed.returncode == -9, killed.stdout[-6000:]
+        assert {"gateway", "metrics"} <= inside(world)
+        assert policies(world)
+        assert not any(map(mesh.refuses, policies(world)))
+        assert STILL_OPEN not in world.succeed("site.yml", *ROLES, **on)
+    assert inside(world) == {"gateway", "metrics", "hello", "herald"}
+    assert mesh.is_closed(policies(world))
+
+
+def test_the_second_run_changes_nothing(world, on):
+    assert set(re.findall(r"changed=(\d+)", world.succeed("site.yml", *ROLES, **on))) == {"0"}
+
+
+def test_verify_and_the_audit_prove_it(world, on):
+    world.succeed("playbooks/verify.yml", rollout=False, **on)
+    for service in ("hello", "herald"):
+        assert [record(world, service, check)["verdict"] for check in ("mesh", "network", "observability")] == ["PASS"] * 3
+        seen = record(world, service, "mesh")["seen"]
+        assert seen["identity"] == f"spiffe://cluster.local/ns/hello/sa/{service}"
+        assert (seen["admitted"], seen["exempt"], seen["plain"], seen["forbidden"]) == ([8080, 9090], [], [], [])
+    world.run("playbooks/audit.yml", **on)
+    items = json.loads((world.state / "reports/audit.json").read_text())["answers"]
+    assert [item["state"] for item in items if item["item"] == "service-mesh"] == ["proven"]
+
+
+def test_the_tunnel_opens_only_the_ports_of_the_call_graph(world):
+    cluster = run.connect(world.kubeconfig)
+    herald, address = Subject.of(cluster, "hello", "herald"), Subject.of(cluster, "hello", "hello").pods[0]["status"]["podIP"]
+    peers = [network.Peer(str(port), address, port, "provided") for port in (8080, 9090)]
+    assert [each["answer"] for each in network.connect(cluster, herald.target, peers, PYTHON)] == ["connected"] * 2, "a bare connection proves nothing"
+    assert [each["answer"][:4] for each in network.connect(cluster, herald.target, peers, PYTHON, answers=True)] == ["HTTP", ""]
+    assert network.check(cluster, herald, peers[1:], PYTHON)[0].verdict == "UNKNOWN"
+
+
+@pytest.mark.parametrize(
+    ("kind", "spec", "said"),
+    [(mesh.AUTHENTICATION, {"mtls": {"mode": "PERMISSIVE"}}, "a plain request"), (mesh.AUTHORIZATION, {"rules": [{}]}, "that no policy names")],
+    ids=["plain", "forbidden"],
+)
+def test_the_check_finds_a_planted_hole(world, kind, spec, said):
+    selector = {"selector": {"matchLabels": {"app.kubernetes.io/name": "hello"}}}
+    world.apply({"apiVersion": kind.api_version, "kind": kind.kind, "metadata": {"name": "hole", "namespace": "hello"}, "spec": spec | selector})
+    try:
+        judgement, _ = checked(world)
+    finally:
+        world.client.delete(kind, "hello", "hole")
+    assert (judgement.verdict, said in judgement.reason) == ("FAIL", True), judgement.reason
+
+
+def test_a_one_off_command_calls_as_its_service(world, on):
+    assert "200" in world.succeed("playbooks/run.yml", service="herald", command=f'{PYTHON[0]} -c "{CALL}"', **on)
+
+
+def test_a_canary_a_migration_and_a_scheduled_job_work_in_the_mesh(world, on, counted, tmp_path):
+    program = {"image": world.result("release")["services"]["herald"]["image"], "variables": {"HELLO_URL": "${resources.hello.url}"}}
+    own = {"cron": {"call": {"schedule": "* * * * *", "command": [*PYTHON, "-c", CALL]}}, "migrate": {"command": [*PYTHON, "-c", "pass"]}, "settleSeconds": 1}
+    clerk = {"apiVersion": "score.dev/v1b1", "metadata": {"name": "clerk", "slipway": own}, "containers": {"clerk": program}}
+    (tmp_path / "score.yaml").write_text(yaml.safe_dump(clerk | {"resources": {"hello": {"type": "service", "params": {"port": "http"}}}}))
+    canary = {"rollout": {"strategy": "canary", "weights": [50], "seconds": 20, "requests": 50, "sticky": False}, "resources": {"requests": {"cpu": "26m"}}}
+    services = [SERVICES[0], SERVICES[1] | canary, {"source": str(tmp_path), "replicas": 1}]
+    with users(world, counted, "canary"):
+        world.succeed("site.yml", "--tags", "release", slipway_services=services, **on)
+    assert mesh.is_closed(policies(world))
+
+    def ended(component):
+        pods = world.find("v1", "Pod", "hello", f"app.kubernetes.io/name=clerk,app.kubernetes.io/component={component}")
+        return {mesh.labelled(pod) for pod in pods if pod["status"]["phase"] == "Succeeded"}
+
+    assert ended("migration") == {False}
+    eventually(lambda: ended("cron") == {True})
+
+
+def test_a_gateway_outside_the_mesh_reaches_only_the_routed_port(world, on):
+    """As behind a load balancer of AWS, or OpenShift's router."""
+    world.succeed("site.yml", "--tags", "release", release_mesh={"mode": "strict", "members": {"observability": "metrics"}}, **on)
+    judgement, seen = checked(world)
+    assert (judgement.verdict, seen["exempt"], seen["plain"], seen["forbidden"]) == ("PASS", [8080], [8080], []), judgement.reason
+
+
+def test_rollbacks_lead_out_of_the_mesh_and_into_it(world, on, counted):
+    world.succeed("site.yml", "--tags", "release", **on)
+    meshed = revision(world)
+    plain = max(each.number for each in history.read(world.client, "hello", "hello") if each.manifests and not mesh.is_ours(each.manifests))
+    with users(world, counted, "rollback out"):
+        world.succeed("playbooks/rollback.yml", revision=plain, **on)
+    assert (inside(world), policies(world)) == ({"gateway", "metrics"}, [])
+    assert checked(world)[0].verdict == "FAIL"
+    with users(world, counted, "rollback in"):
+        world.succeed("playbooks/rollback.yml", revision=meshed, **on)
+    assert mesh.is_closed(policies(world))
+
+
+def test_the_gateway_leaves_after_the_services(world, counted):
+    with users(world, counted, "leave"):
+        world.succeed("site.yml", "--tags", "ingress")
+        assert "gateway" in inside(world)
+        world.succeed("site.yml", *ROLES)
+    assert (inside(world), policies(world, None)) == (set(), [])
+
+
+def test_a_rollback_into_the_mesh_stays_open_to_a_gateway_that_has_left(world, counted):
+    with users(world, counted, "rollback without the gateway"):
+        assert STILL_OPEN in " ".join(world.succeed("playbooks/rollback.yml").split())
+        assert inside(world) == {"hello", "herald"}
+        assert not any(map(mesh.refuses, policies(world)))
+        world.succeed("site.yml", "--tags", "release")
+    assert (inside(world), policies(world, None)) == (set(), [])
+
+
+def test_the_environment_works_without_istio(world):
+    helm = fetch.place("helm", _artifacts.cache_dir()) / "helm"
+    subprocess.run([helm, "--kubeconfig", world.kubeconfig, "uninstall", "--wait", "--namespace", "istio-system", *reversed(CHARTS)], check=True)
+    world.succeed("site.yml", "--tags", "charts")
+    world.succeed("playbooks/run.yml", service="herald", command=f'{PYTHON[0]} -c "{CALL}"')
+
+
+def test_no_request_failed(counted):
+    assert counted
+    assert {change: seen for change, seen in counted.items() if seen["failed"] or seen["requests"] < 100} == {}
