@@ -46,6 +46,7 @@ action_groups:
     - cluster_access
     - cost_info
     - evidence
+    - flux_sync
     - gateway_info
     - gateway_load_balancer_info
     - k8s_absent
@@ -67,6 +68,7 @@ action_groups:
     - rollout
     - secret_store
     - summary
+    - tree_info
     - unused_data
     - vault_secrets
     - metadata:

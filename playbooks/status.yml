@@ -40,6 +40,16 @@
       failed_when: false
       when: slipway.tree | length == 0
 
+    - name: Compare the committed versions with those that run
+      slipway.platform.tree_info:
+        kubeconfig: "{{ slipway.kubeconfig }}"
+        tree: "{{ slipway.tree }}"
+        environment: "{{ slipway_environment }}"
+        namespace: "{{ slipway_namespace }}"
+        services: "{{ slipway.services | map(attribute='name') }}"
+      register: __slipway_pulled
+      when: slipway.tree | length > 0
+
     - name: Show the status
       slipway.platform.promotion_status:
         environments: "{{ [__promotion_here | combine(__told)] + __promotion.environments }}"
@@ -49,6 +59,7 @@
         __told:
           plans: "{{ __promotion_listed.plans or [''] }}"
           pulls: "{{ slipway.tree | length > 0 }}"
+          committed: "{{ __slipway_pulled.committed | default({}) }}"
           rollouts: "{{ __slipway_rollout.services | default([]) }}"
           problem: "{{ __promotion_ledger.problem or __slipway_rollout.msg | default('') }}"
       register: __promotion_status
@@ -79,6 +90,13 @@
         fail_msg: "do all pods run the intended version? {{ __promotion_status.as_intended }}; are all services healthy? {{ __promotion_status.healthy }}"
         quiet: true
       when: strict | default(false) | bool
+
+    - name: Check that the cluster runs what is committed
+      ansible.builtin.assert:
+        that: __slipway_pulled.findings | rejectattr('verdict', 'eq', 'unknown') | length == 0
+        fail_msg: the cluster does not run all that is committed; see the table above
+        quiet: true
+      when: strict | default(false) | bool and slipway.tree | length > 0
 
     - name: Check that no backup or drill is bad or unknown
       ansible.builtin.assert:

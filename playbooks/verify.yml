@@ -1,7 +1,8 @@
 ---
-# ansible-playbook playbooks/verify.yml -i local [-e service=hello] [-e strict=true] [-e rollout=false]
+# ansible-playbook playbooks/verify.yml -i local [-e service=hello] [-e strict=true] [-e rollout=false] [-e deadline=600]
 # Checks every deployed service, or only the given one, and saves the evidence. To check that a release loses no request, it replaces the pods of the
 # service, unless rollout is false. Then it shows the age of the last backups and drill.
+# With slipway_tree, it first waits until the cluster runs what is committed, for at most `deadline` seconds.
 # Exit status: 2 if a check fails, or with strict=true if the result of an attempted check is UNKNOWN; otherwise 0.
 - name: Verify the services of the environment
   hosts: all
@@ -25,18 +26,34 @@
         quiet: true
 
   tasks:
+    - name: Wait for the cluster to run what is committed
+      slipway.platform.tree_info:
+        kubeconfig: "{{ slipway.kubeconfig }}"
+        tree: "{{ slipway.tree }}"
+        environment: "{{ slipway_environment }}"
+        namespace: "{{ slipway_namespace }}"
+        services: "{{ __services | map(attribute='name') | select('in', release_result.services) }}"
+        recorded: "{{ release_result.services }}"
+        wait: "{{ deadline | default(600) }}"
+      register: __pulled
+      when: slipway.tree | length > 0
+
+    - name: Check that the commit has arrived
+      ansible.builtin.assert:
+        that: __pulled.arrived
+        fail_msg: "nothing was verified: {{ __stands | map(attribute='subject') | zip(__stands | map(attribute='reason')) | map('join', ': ') | join('; ') }}"
+        quiet: true
+      vars:
+        __stands: "{{ __pulled.findings | slipway.platform.printable }}"
+      when: slipway.tree | length > 0
+
     # The saved result can be outdated: rollbacks, rollouts and other machines change the release, too.
-    - name: Read the running release, or wait until the cluster has pulled it
+    - name: Read the running release
       slipway.platform.release_info:
         kubeconfig: "{{ slipway.kubeconfig }}"
         name: "{{ slipway_namespace }}"
         namespace: "{{ slipway_namespace }}"
       register: __running
-      until: slipway.tree | length == 0 or (__missing | length == 0 and __running.services.values() | rejectattr('as_wanted') | length == 0)
-      vars:
-        __missing: "{{ release_result.services.values() | map(attribute='image') | difference(__running.services.values() | map(attribute='image')) }}"
-      retries: 60
-      delay: 10
 
     - name: Collect the evidence
       ansible.builtin.import_tasks: tasks/evidence.yml

@@ -12,3 +12,12 @@
     charts_client_namespaces: "{{ slipway.charts_clients }}"
   when: slipway_charts is defined or (slipway.charts + (charts_result | default({})).charts | default([])) | length > 0 or 'charts' in slipway.run.keeping
   tags: charts
+
+- name: Ensure that Flux pulls the tree
+  slipway.platform.flux_sync:
+    kubeconfig: "{{ slipway.kubeconfig }}"
+    tree: "{{ slipway.tree }}"
+    environment: "{{ slipway_environment }}"
+    namespace: "{{ slipway_namespace }}"
+  when: slipway_tree is defined and slipway.installs_flux
+  tags: charts

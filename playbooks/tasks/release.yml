@@ -39,6 +39,7 @@
         release_shared_storage_class: "{{ slipway.cluster.shared_storage_class | default('') }}"
         release_pull_secret_file: "{{ registry_result.pull_secret_file }}"
         release_tree: "{{ __tree | default(slipway.tree) }}"
+        release_tree_charts: "{{ slipway.charts | selectattr('pulled', 'defined') if release_tree else [] }}"
         release_tree_objects: >-
           {{ secrets_result.objects | default(undef('deliver the secrets again first, with site.yml --tags secrets: an earlier release of Slipway did not keep
           the manifests of that') if release_tree and secrets_result.provider | default('') == 'aws' else []) }}

@@ -8,6 +8,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._tree import options, task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.plugin_utils._shown import encrypted_texts
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
@@ -15,6 +16,12 @@ class ActionModule(CoreAction):
     """A relative path begins in the folder of this run, which only Ansible knows."""
 
     argument_spec = options.OPTIONS
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Only here do the values of charts still tell that the inventory encrypts them."""
+        if found := list(encrypted_texts(self._task.args.get("charts"))):
+            self._task.args["encrypted"] = [*(self._task.args.get("encrypted") or ()), *found]
+        return super().run(tmp, task_vars)
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Result:
         return task.manifest_tree(params, check_mode, progress, started())

@@ -42,6 +42,10 @@ options:
         description: Take the release over if somebody else has installed it.
         type: bool
         default: false
+      pulled:
+        description: Flux is to manage the release. As soon as a HelmRelease of a tree exists for it, it is no longer in RV(ours).
+        type: bool
+        default: false
       unless_running:
         description: Label selector for a Deployment of the program. If one exists that no shared release of the role made, the release is in RV(found).
         type: str

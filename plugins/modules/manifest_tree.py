@@ -28,20 +28,20 @@ options:
         required: true
       controller:
         description:
-          - Controller that pulls the files. It gets an object of its own, C(flux.yaml) or C(argocd.yaml), to apply once, and annotations on the manifests.
+          - Controller that pulls the files. It gets a file of its own, C(flux.yaml) or C(argocd.yaml), to apply once, and annotations on the manifests.
           - With them, migrations end before the pods of a new version start, and namespaces and volumes are never deleted.
           - If omitted, the manifests have only what a release applies.
         type: str
         choices: [flux, argocd]
       repository:
-        description: Address of the git repository, as Argo CD reads it. A login in it is left out. Required for V(argocd).
+        description: Address of the git repository, as the controller reads it. A login in it is left out. Required for V(argocd).
         type: str
       revision:
-        description: Branch, tag or commit that Argo CD reads.
+        description: Branch, tag or commit that the controller reads. For Flux, V(HEAD) is the branch C(main), and a tag is written as C(refs/tags/v1).
         type: str
         default: HEAD
       source:
-        description: Name of Flux's GitRepository.
+        description: Name of Flux's GitRepository. Not used with both O(tree.install) and O(tree.repository).
         type: str
         default: flux-system
       namespace:
@@ -51,6 +51,21 @@ options:
         description: Project of Argo CD.
         type: str
         default: default
+      install:
+        description: Have C(provision.yml) install Flux unless the cluster has it, and point it at the tree. C(flux.yaml) then also names O(tree.repository).
+        type: bool
+        default: false
+        version_added: 0.1.0
+      login_files:
+        description:
+          - Files with the login for O(tree.repository), by the keys of Flux's Secret, with O(tree.install).
+          - The keys are C(username) and C(password), C(bearerToken), or C(identity) and C(known_hosts); and C(ca.crt) for a private CA.
+        type: dict
+        version_added: 0.1.0
+      charts:
+        description: Have the playbooks write the charts of C(slipway_charts) that come from a repository as HelmReleases. Defaults to O(tree.install).
+        type: bool
+        version_added: 0.1.0
       state_dir:
         description: Folder with the environment's own state, in which no tree may be.
         type: path
@@ -81,6 +96,12 @@ options:
     description: Services as M(slipway.platform.score_info) returns them. Each of their guards that files can't carry, such as a canary, gives a warning.
     type: dict
     default: {}
+    version_added: 0.1.0
+  charts:
+    description: Charts to write as HelmReleases, each as in O(slipway.platform.charts#role:main:charts_wanted), with its namespace and version.
+    type: list
+    elements: dict
+    default: []
     version_added: 0.1.0
   encrypted:
     description: Values that the inventory encrypts. The task fails if a manifest has one.

@@ -43,9 +43,14 @@ options:
         elements: path
         default: []
       pulls:
-        description: Whether the cluster pulls its state. Then only the ledger says what is intended.
+        description: Whether the cluster pulls its state. Then its history of releases says nothing.
         type: bool
         default: false
+      committed:
+        description: The C(committed) that M(slipway.platform.tree_info) returns. It says what is intended for services without a record.
+        type: dict
+        default: {}
+        version_added: 0.1.0
       rollouts:
         description: The C(services) that M(slipway.platform.rollout) returns, to show the step of each rollout.
         type: list

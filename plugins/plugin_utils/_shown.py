@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -120,3 +120,12 @@ def _encrypted_file(path: str) -> str:
 def _short(text: str) -> str:
     # Without white space, which differs with the line ends of a checkout.
     return hashlib.sha256("".join(text.split()).encode()).hexdigest()[:16]
+
+
+def encrypted_texts(value: Any) -> Iterator[str]:
+    """Yield the texts inside a value that are encrypted by themselves."""
+    if isinstance(value, Mapping | list):
+        for inner in value.values() if isinstance(value, Mapping) else value:
+            yield from encrypted_texts(inner)
+    elif VaultHelper.get_ciphertext(value, with_tags=False):
+        yield str(value)

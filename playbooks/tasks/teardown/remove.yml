@@ -36,6 +36,16 @@
   ansible.builtin.include_tasks: save.yml
   when: __teardown_kubeconfig | length > 0
 
+# Flux would create again what the next tasks remove.
+- name: Remove the tree from Flux
+  slipway.platform.flux_sync:
+    kubeconfig: "{{ __teardown_kubeconfig }}"
+    tree: "{{ slipway.tree }}"
+    environment: "{{ slipway_environment }}"
+    namespace: "{{ slipway_namespace }}"
+    state: absent
+  when: __teardown.reached and slipway.tree.controller | default('') == 'flux'
+
 # While the cluster's controllers run, they delete the AWS resources that they created.
 - name: Remove the gateway
   ansible.builtin.include_tasks: ingress.yml

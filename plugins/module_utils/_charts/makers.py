@@ -32,6 +32,7 @@ CHARTS: Mapping[str, Chart] = {
     "istio-cni": _istio("cni"),
     "ztunnel": _istio("ztunnel"),
     "velero": Chart("https://vmware-tanzu.github.io/helm-charts", "velero", "12.1.0", "velero", "component=velero"),
+    "flux": Chart("https://fluxcd-community.github.io/helm-charts", "flux2", "2.18.3", "flux-system", "app.kubernetes.io/component=kustomize-controller"),
 }
 """By the name of the release, in the order of installation."""
 

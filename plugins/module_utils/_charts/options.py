@@ -10,6 +10,7 @@ _WANTED: dict[str, Any] = {
     "name": {"type": "str", "required": True},
     "namespace": {"type": "str", "required": True},
     "adopt": {"type": "bool", "default": False},
+    "pulled": {"type": "bool", "default": False},
     "unless_running": {"type": "str"},
 }
 

@@ -4,11 +4,13 @@
 
 A release is ours if the role's list names it, unless the list has another time for its first revision: then somebody has installed it anew.
 A release is shared if the whole cluster uses its program. The list notes that, because the chart may have left the inventory when it matters.
+A release is Flux's from the moment at which its HelmRelease exists. It then leaves the list, and stays installed.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -16,10 +18,10 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._charts import releases
 from ansible_collections.slipway.platform.plugins.module_utils._charts.releases import Release
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, FLUX_TREE, HELM_RELEASE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
@@ -51,12 +53,14 @@ def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress,
     asked = {f"{each['namespace']}/{each['name']}": each for each in params["wanted"]}
     wanted = {key: each["adopt"] for key, each in asked.items()}
     found = _found(client, params, {*known, *wanted})
+    of_flux = _of_flux(client, found, asked)
+    found = [each for each in found if each.key not in of_flux]
     ours = [each for each in found if wanted.get(each.key) or _is_listed(each, known)]
     foreign = [each for each in found if each not in ours]
     selectors = {key: each["unless_running"] for key, each in asked.items() if each["unless_running"]}
     shared = {*selectors, *were_shared.difference(asked)}
     running = dict(_running(client, selectors, shared.intersection(each.key for each in ours), foreign))
-    wanted = {key: adopt for key, adopt in wanted.items() if key not in running}
+    wanted = {key: adopt for key, adopt in wanted.items() if key not in running and key not in of_flux}
     # Helm can remove a pending release, but not upgrade it. kubernetes.core takes one that is being removed for absent.
     locked = [each for each in ours if each.status == "uninstalling" or (each.status in _PENDING and each.key in wanted)]
     locked = [] if params["unlock_after"] is None else locked
@@ -76,6 +80,20 @@ def _list(client: Client, namespace: str) -> tuple[dict[str, str], set[str]]:
     data = (client.get(_CONFIG_MAP, namespace, "charts") or {}).get("data") or {}
     times = read_json(data.get("times", "{}"), f"times in the ConfigMap {namespace}/charts")
     return {key: times.get(key, "") for key in data.get("installed", "").split()}, set(data.get("shared", "").split())
+
+
+def _of_flux(client: Client, found: Iterable[Release], asked: Mapping[str, Mapping[str, Any]]) -> set[str]:
+    """Return the releases that a HelmRelease of a tree has taken over. Raise ``Conflict`` if the role should install one of them."""
+    keys: set[str] = set()
+    for namespace in sorted({each.namespace for each in found}):
+        with suppress(Denied):  # whoever gives charts to Flux may read them
+            keys |= {f"{namespace}/{each['metadata']['name']}" for each in client.find(HELM_RELEASE, namespace, FLUX_TREE, optional=True)}
+    for namespace, _, name in (key.partition("/") for key in sorted(keys) if key in asked and not asked[key].get("pulled")):
+        raise Conflict(
+            f"nothing was changed, because Flux manages the Helm release {namespace}/{name}. To take it back without uninstalling it, suspend the tree's "
+            f"Kustomization for charts, run `flux suspend helmrelease {name} --namespace {namespace}`, delete the HelmRelease, and write `adopt: true`"
+        )
+    return keys
 
 
 def _running(client: Client, selectors: Mapping[str, str], ours: set[str], foreign: Iterable[Release]) -> Iterator[tuple[str, str]]:

@@ -11,17 +11,17 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._charts import makers
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._environment import mesh, velero
+from ansible_collections.slipway.platform.plugins.module_utils._environment import gitops, mesh, velero
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
 
-_KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt", "unless_running", "install")
+_KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt", "unless_running", "install", "pulled")
 # Helm accepts 53 characters, so that a chart can add its own to the names of objects.
 _NAME = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,51}[a-z0-9])?")
 _NAMESPACE = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?")
 
-ASKING: tuple[Callable[[Environment], Mapping[str, Mapping[str, Any]]], ...] = (mesh.charts, velero.values)
+ASKING: tuple[Callable[[Environment], Mapping[str, Mapping[str, Any]]], ...] = (mesh.charts, velero.values, gitops.chart)
 """A function for each option that needs charts of ``makers.CHARTS``. It returns their values by the name of the release; none if the option is off."""
 
 
@@ -30,12 +30,18 @@ def wanted(environment: Environment) -> list[dict[str, Any]]:
     settings, default = environment.settings, environment.namespaces["charts"]
     asked, given = _asked(environment), _items(settings)
     changes = {str(item.get("name")): item for item in given}
-    items = [_changed(item, changes.get(name, {})) for name, item in asked.items()] + [item for item in given if str(item.get("name")) not in asked]
+    items = [_changed(item, changes.get(name, {})) for name, item in asked.items()] + [_pulled(settings, item) for item in own(environment)]
     return [
         {key: item[key] for key in item if key != "install"} | {"namespace": item.get("namespace") or default, "chart": _reference(settings, item)}
         for item in items
         if item.get("install") is not False
     ]
+
+
+def own(environment: Environment) -> list[Mapping[str, Any]]:
+    """Return the charts that the team has added."""
+    asked = _asked(environment)
+    return [item for item in _items(environment.settings) if str(item.get("name")) not in asked and item.get("install") is not False]
 
 
 def clients(environment: Environment) -> list[str]:
@@ -70,6 +76,10 @@ def mistakes(environment: Environment) -> Iterator[str]:
         seen.add(place)
 
 
+def _pulled(settings: Settings, item: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: item[key] for key in item if key != "pulled"} | ({"pulled": True} if gitops.is_pulled(settings, item) else {})
+
+
 def _asked(environment: Environment) -> dict[str, dict[str, Any]]:
     """Return the makers' charts that the options ask for, by name."""
     values = {name: each for asks in ASKING for name, each in asks(environment).items()}
@@ -83,7 +93,7 @@ def _asked(environment: Environment) -> dict[str, dict[str, Any]]:
 
 def _changed(chart: Mapping[str, Any], item: Mapping[str, Any]) -> dict[str, Any]:
     """Lay an item of ``slipway_charts`` over a maker's chart. A mirror has the pinned version, too; a folder has its own."""
-    item = {key: value for key, value in item.items() if value is not None}
+    item = {key: value for key, value in item.items() if value is not None and key != "pulled"}
     replaced = () if not item.get("chart") else ("repository", "version") if _is_local(item) else ("repository",)
     return _merged({key: value for key, value in chart.items() if key not in replaced}, item)
 

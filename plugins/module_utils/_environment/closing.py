@@ -8,6 +8,7 @@ import shlex
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._environment import charts, gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 
 Command = Callable[[str], str]
@@ -30,7 +31,12 @@ def closing(environment: Environment, command: Command, door: str) -> dict[str, 
 
 def _pulled(environment: Environment) -> list[str]:
     path = environment.tree.get("path")
-    return [f"the cluster pulls its state, so it runs this release after you have committed and pushed {path}"] if path else []
+    if not path:
+        return []
+    return [
+        f"the cluster pulls its state, so it runs this release after you have committed and pushed {path}",
+        *gitops.notes(environment, charts.own(environment)),
+    ]
 
 
 def _notes(cluster: Mapping[str, Any], command: Command) -> list[str]:

@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     checks,
     closing,
     gateway,
+    gitops,
     home,
     login,
     machine,
@@ -85,6 +86,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     mistakes += velero.mistakes(environment)
     mistakes += gateway.mistakes(settings)
     mistakes += secrets.mistakes(environment)
+    mistakes += gitops.mistakes(settings)
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),
@@ -114,6 +116,7 @@ def _services(environment: Environment) -> dict[str, Any]:
         "route_limits": list(environment.score.get("route_limits") or ()),
         "route_namespaces": environment.route_namespaces,
         "tree": environment.tree,
+        "installs_flux": gitops.installs(environment.settings),
         "admission": admission.view(environment),
     }
 

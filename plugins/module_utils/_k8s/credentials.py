@@ -48,6 +48,12 @@ def without_login(repository: str) -> str:
     return f"{found['scheme']}{f'{name}@' if name and needed else ''}{found['place']}"
 
 
+def as_url(repository: str) -> str:
+    """Return the address of a repository with a scheme, also if it has the short form of SSH."""
+    short = re.fullmatch(r"([\w.-]+@[\w.-]+):/?(.+)", repository)
+    return f"ssh://{short[1]}/{short[2]}" if short else repository
+
+
 def shape(text: str) -> str:
     """Return the kind of credential that a text contains by its form, or ""."""
     return next((kind for kind, pattern in _SHAPES.items() if pattern.search(text)), "")
@@ -63,7 +69,7 @@ def check(manifests: Sequence[Object], encrypted: Sequence[str]) -> list[str]:
     refused, warnings = [], []
     for manifest in manifests:
         owner = f"{manifest['kind']} {manifest['metadata']['name']}"
-        for path, text in _texts(manifest, ()):
+        for path, text in texts(manifest, ()):
             found = list(filter(None, [shape(text)]))
             if any(value in text if len(value) >= _DISTINCT else value == text and path[0] == "data" for value in encrypted if value):
                 found.append("a value that the inventory encrypts")
@@ -84,9 +90,10 @@ def hidden(text: str) -> str:
     return text
 
 
-def _texts(value: Any, path: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
+def texts(value: Any, path: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], str]]:
+    """Yield each text in a value, with the keys that lead to it."""
     if isinstance(value, Mapping | list):
         for key, inner in value.items() if isinstance(value, Mapping) else enumerate(value):
-            yield from _texts(inner, (*path, str(key)))
+            yield from texts(inner, (*path, str(key)))
     elif isinstance(value, str):
         yield path, base64.b64decode(value).decode(errors="replace") if path[0] == "binaryData" else value

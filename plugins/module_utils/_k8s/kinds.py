@@ -100,6 +100,13 @@ BUILT_IN: Mapping[tuple[str, str, str], Kind] = {
     ),
 }
 
+KUSTOMIZATION = Kind("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", True)
+HELM_RELEASE = Kind("helm.toolkit.fluxcd.io", "v2", "HelmRelease", "helmreleases", True)
+FLUX_TREE = "slipway.platform/tree"
+"""The label of Flux's own objects in a tree. Its value is the name of the Kustomization that leads to the others."""
+FLUX_OWNER = "kustomize.toolkit.fluxcd.io/name"
+"""The label of everything that Flux has applied."""
+
 FOUNDATIONS, CONFIGURATION, JOBS, WORKLOADS = range(4)
 """The waves: objects that others need to exist; configuration that pods read at their start; Jobs that must end before pods start; workloads."""
 

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s import histo
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, FLUX_OWNER, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import plain
 
 VERSION = "app.kubernetes.io/version"
@@ -49,9 +49,9 @@ def read(params: Mapping[str, Any]) -> Running:
     revisions = history.read(client, namespace, name)
     now = history.current(revisions)
     deployments = client.find(_DEPLOYMENT, namespace, labels=ApplySet(name, namespace).selector)
-    if now:  # without the new versions of a rollout, which run beside those of the release
+    if now:  # without the new versions of a rollout, which run beside those of the release; Flux adds services that no revision has
         released = {m["metadata"]["name"] for m in now.manifests if m["kind"] == "Deployment"}
-        deployments = [d for d in deployments if d["metadata"]["name"] in released]
+        deployments = [d for d in deployments if d["metadata"]["name"] in released or FLUX_OWNER in d["metadata"]["labels"]]
     pods = client.find(_POD, namespace) if deployments else []
     listed = [{"revision": r.number, "status": r.status, "created": r.created, "restores": r.restores, "author": r.author} for r in revisions]
     return Running(now.number if now else 0, listed, services(deployments, pods), images(deployments))

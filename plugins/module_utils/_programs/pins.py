@@ -45,6 +45,7 @@ PACKAGES: dict[str, Conda | Debian] = {
     "containerd": Debian("containerd", "1.7.24", ("containerd", "containerd-shim-runc-v2", "ctr")),
     "coredns": Conda("coredns-1.8.4-ha8f183a_0.tar.bz2", "c08a38880c25d4e5ac2be81f308530d3be55a25b7ee6cbeea67552a449273c7e", ("coredns",)),
     "etcd": Debian("etcd-server", "3.5.16", ("etcd",)),
+    "flux": Conda("flux-2.8.8-hfc2019e_0.conda", "12cb961cfdf5d6b0db0c5472780fcb8c97df02be05c31da5e52c8fc766b88e5b", ("flux",)),
     "grype": Conda("grype-0.110.0-h643be8f_0.conda", "6901a174c51b9d07c17612e4c6ceea8e58dc56edbe429b895bc8be25d89f3af8", ("grype",)),
     "helm": Conda("kubernetes-helm-3.19.0-h519d9b9_0.conda", "fe3c66055645592d83f85603ad03392cb1df5fa205786f6b3dd5e8548009a899", ("helm",)),
     "kubernetes-client": Conda("kubernetes-client-1.34.3-h6950dcc_0.conda", "1d64241b9bc5bd6513094543b98e19ce80918b9df392cee6e001aebaafadcc8e", ("kubectl",)),

@@ -155,6 +155,7 @@ PROMOTION_STATUS: dict[str, Any] = {
             **_SOURCE,
             "plans": {"type": "list", "elements": "path", "default": []},
             "pulls": {"type": "bool", "default": False},
+            "committed": {"type": "dict", "default": {}},
             "rollouts": {"type": "list", "elements": "dict", "default": []},
             "problem": {"type": "str", "default": ""},
         },
@@ -311,7 +312,7 @@ def sources(params: Mapping[str, Any]) -> tuple[tuple[Source, ...], dict[str, li
 def told(params: Mapping[str, Any]) -> dict[str, status.Told]:
     """Return what the options of ``promotion_status`` say about each environment besides its sources."""
     namespace = (params["store"] or {}).get("namespace", documents.NAMESPACE)
-    return {value["name"]: status.Told(value["pulls"], value["rollouts"], value["problem"], namespace) for value in params["environments"]}
+    return {value["name"]: status.Told(value["pulls"], value["rollouts"], value["problem"], namespace, value["committed"]) for value in params["environments"]}
 
 
 def _plans(environment: Mapping[str, Any]) -> list[Path]:

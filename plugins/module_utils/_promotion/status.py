@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from datetime import datetime
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -103,12 +103,16 @@ class Result:
 
 @dataclass(frozen=True)
 class Told:
-    """Facts about an environment from earlier tasks. ``rollouts``: the ``services`` of the module ``rollout``. ``problem``: what they could not read."""
+    """Facts about an environment from earlier tasks. ``rollouts``: the ``services`` of the module ``rollout``. ``problem``: what they could not read.
+
+    ``committed``: from the module ``tree_info``.
+    """
 
     pulls: bool = False
     rollouts: Sequence[Mapping[str, Any]] = ()
     problem: str = ""
     store_namespace: str = NAMESPACE
+    committed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -210,6 +214,7 @@ def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told
             unknown = unknown or error.message
     serving, coming = released.serving(seen.revisions), released.coming(seen.revisions)
     intended, uncovered = released.intended(records, serving, seen.bypasses)
+    intended = {name: _committed(name, each) for name, each in told.committed.items()} | intended
     verdicts = running.judge(seen.pods, intended, {name: one.intended for name, one in coming.items()})
     services = []
     for name in sorted(intended.keys() | coming.keys() | (looked.wanted or {}).keys()):
@@ -227,6 +232,12 @@ def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told
     waiting = tuple(one for path in plans for one in _waiting(path, source.name, done))
     of_nobody = tuple(pod for pod in verdicts if all(pod.service != one.service for one in services))
     return Status(source.name, unknown, tuple(services), of_nobody, waiting, released.releases(seen.revisions), seen.sleep.told)
+
+
+def _committed(service: str, commit: Mapping[str, Any]) -> Intended:
+    """In a cluster that pulls its state, a commit stands for the release of a service that was never promoted."""
+    digest, since = running.digest_of(commit["image"]), datetime.fromisoformat(commit["since"]).astimezone(UTC)
+    return Intended(service, commit["version"], digest, since, "", frozenset([digest]), running.containers_of(commit["template"]), commit["author"])
 
 
 def _see(client: Client, source: Source, told: Told, promoted: bool, now: datetime) -> _Seen:

@@ -22,6 +22,12 @@ def _certificates(result: Result) -> Iterator[Judged]:
             yield Judged(one["name"], "certificate", Verdict.GOOD, f"valid until {one['not_after']}")
 
 
+def _arrivals(result: Result) -> Iterator[Judged]:
+    for one in result["services"]:
+        if one["verdict"] == Verdict.GOOD:
+            yield Judged(one["service"], "runs what is committed", Verdict.GOOD, one["reason"] or one["running"])
+
+
 def _evidence(result: Result) -> Iterator[Judged]:
     for one in result["checks"]:
         if one["verdict"] == "PASS":
@@ -54,6 +60,7 @@ _GOOD: Mapping[str, Callable[[Result], Iterator[Judged]]] = {
     "certificate_expiry_info": _certificates,
     "evidence": _evidence,
     "promotion_plan": _gates,
+    "tree_info": _arrivals,
 }
 """Good verdicts of each module. All return the others in the same form, as ``findings``."""
 

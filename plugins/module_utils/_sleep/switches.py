@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, FLUX_TREE, KUSTOMIZATION, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.night import Switch
 
 PULLER, JOBS, SERVICES, DATABASES, ADDONS = "controller", "jobs", "services", "databases", "add-ons"
@@ -66,6 +66,8 @@ def _objects(client: Client, scope: Scope) -> Iterator[tuple[str, Object]]:
     places += [(DATABASES, kind, namespace, _OF_ROLES) for namespace in scope.servers for kind in (DEPLOYMENT, _STATEFUL_SET)]
     if scope.puller:
         yield PULLER, _puller(client, Switch(PULLER, **{key: scope.puller[key] for key in ("api_version", "kind", "namespace", "name")}, awake=1, asleep=0))
+        if scope.puller["kind"] == KUSTOMIZATION.kind:  # those of the services work on without the one that has created them
+            yield from ((PULLER, live) for live in client.find(KUSTOMIZATION, scope.puller["namespace"], f"{FLUX_TREE}={scope.puller['name']}"))
     for place, found in zip(places, client.map(lambda place: client.find(*place[1:]), places), strict=True):
         yield from ((place[0], live) for live in found)
     yield from ((ADDONS, live) for name in scope.addons if (live := client.get(DEPLOYMENT, "kube-system", name)))

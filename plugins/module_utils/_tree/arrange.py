@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import In
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 
 KUSTOMIZATION = "kustomization.yaml"
-_SERVICE_LABEL = "app.kubernetes.io/name"
+SERVICE_LABEL = "app.kubernetes.io/name"
 
 
 def arrange(manifests: Sequence[Object]) -> dict[str, str]:
@@ -24,21 +24,26 @@ def arrange(manifests: Sequence[Object]) -> dict[str, str]:
     for manifest in manifests:
         if manifest["kind"] == "Secret":
             raise InvalidInput(f"Secret {manifest['metadata']['name']} can't be in the tree, because a repository keeps what it once had: refer to it by name")
-        folders.setdefault(_service(manifest), {}).setdefault(f"{manifest['kind'].lower()}.yaml", []).append(manifest)
+        folders.setdefault(service_of(manifest), {}).setdefault(f"{manifest['kind'].lower()}.yaml", []).append(manifest)
     services = sorted(name for name in folders if name)
     files = {KUSTOMIZATION: _kustomization([*sorted(folders[""]), *services])}
-    files |= {f"{name}/{KUSTOMIZATION}": _kustomization(sorted(folders[name])) for name in services}
-    for folder, kinds in folders.items():
-        files |= {f"{folder}/{name}" if folder else name: documents(objects) for name, objects in kinds.items()}
+    files |= {name: documents(objects) for name, objects in folders[""].items()}
+    for name in services:
+        files |= folder(name, folders[name])
     return dict(sorted(files.items()))
+
+
+def folder(name: str, files: Mapping[str, Sequence[Object]]) -> dict[str, str]:
+    """Return the files of a folder below that of the environment, with their kustomization."""
+    return {f"{name}/{KUSTOMIZATION}": _kustomization(sorted(files))} | {f"{name}/{file}": documents(objects) for file, objects in files.items()}
 
 
 def documents(objects: Iterable[Mapping[str, Any]]) -> str:
     return "---\n".join(map(_yaml.portable, objects))
 
 
-def _service(manifest: Object) -> str:
-    return str((manifest["metadata"].get("labels") or {}).get(_SERVICE_LABEL, ""))
+def service_of(manifest: Object) -> str:
+    return str((manifest["metadata"].get("labels") or {}).get(SERVICE_LABEL, ""))
 
 
 def _kustomization(resources: Sequence[str]) -> str:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``manifest_tree``."""
+"""Options of ``manifest_tree``, ``flux_sync`` and ``tree_info``."""
 
 from __future__ import annotations
 
@@ -16,6 +16,9 @@ _TREE: dict[str, Any] = {
     "source": {"type": "str", "default": "flux-system"},
     "namespace": {"type": "str"},
     "project": {"type": "str", "default": "default"},
+    "install": {"type": "bool", "default": False},
+    "login_files": {"type": "dict"},
+    "charts": {"type": "bool"},
     "state_dir": {"type": "path"},
 }
 
@@ -27,5 +30,25 @@ OPTIONS: dict[str, Any] = {
     "others": {"type": "list", "elements": "dict", "default": []},
     "delivered": {"type": "list", "elements": "str", "default": []},
     "services": {"type": "dict", "default": {}},
+    "charts": {"type": "list", "elements": "dict", "default": []},
     "encrypted": {"type": "list", "elements": "str", "default": [], "no_log": True},
 }
+
+_IN_A_CLUSTER: dict[str, Any] = {
+    "kubeconfig": {"type": "path", "required": True},
+    "tree": {"type": "dict", "required": True},
+    "environment": {"type": "str", "required": True},
+    "namespace": {"type": "str", "required": True},
+}
+FLUX_SYNC: dict[str, Any] = {**_IN_A_CLUSTER, "state": {"type": "str", "choices": ["present", "absent"], "default": "present"}}
+TREE_INFO: dict[str, Any] = {
+    **_IN_A_CLUSTER,
+    "services": {"type": "list", "elements": "str", "required": True},
+    "recorded": {"type": "dict", "default": {}},
+    "wait": {"type": "int", "default": 0},
+}
+
+
+def is_on(value: object) -> bool:
+    """Read a switch of ``tree`` as Ansible does, for those who get it as the inventory has it."""
+    return str(value).lower() in ("true", "yes", "on", "y", "t", "1")

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Let Flux or Argo CD apply the tree as a release would: Jobs end before pods of the new version start, and data is never deleted.
 
-Both read annotations of the objects, and an object of their own that names the repository:
+Both read annotations of the objects, and objects of their own that name the repository. Those of Flux are in ``flux.py``.
 
 - https://fluxcd.io/flux/components/kustomize/kustomizations/
 - https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves/ and sync-options/
@@ -11,11 +11,13 @@ Both read annotations of the objects, and an object of their own that names the 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, fields
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import DATA_KINDS, Object
+from ansible_collections.slipway.platform.plugins.module_utils._tree.options import is_on
 
 FIRST = (
     "AuthorizationPolicy",
@@ -37,7 +39,8 @@ THEN = ("CronJob", "Deployment", "HTTPRoute", "HorizontalPodAutoscaler", "Persis
 """Kinds that wait until all Jobs have ended. Claims are among them, because many volumes are only created when a pod asks for them."""
 
 # Flux deletes what left the tree before the new pods are ready. The old ones still need their configuration if they move to another node.
-_KEPT_BY_FLUX = DATA_KINDS | {"ConfigMap"}
+_KEPT_KINDS = DATA_KINDS | {"ConfigMap"}
+KEPT_BY_FLUX = {"kustomize.toolkit.fluxcd.io/prune": "disabled"}
 _WITHOUT = {
     "rollout.strategy": "it replaces the pods by rolling, and nothing judges the new version or takes it away",
     "smoke": "users get a new version untested",
@@ -58,16 +61,29 @@ class Puller:
     revision: str = "HEAD"
     source: str = "flux-system"
     project: str = "default"
+    install: bool = False
+    login_files: Mapping[str, str] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, tree: Mapping[str, Any], environment: str, folder: str, target: str) -> Puller:
+        """Read the option ``tree``."""
+        given = {each.name: tree[each.name] for each in fields(cls) if tree.get(each.name)}
+        given |= {"repository": credentials.without_login(given.get("repository", "")), "install": is_on(tree.get("install"))}
+        return cls(**{"controller": "", **given}, environment=environment, folder=folder, target=target)
+
+    @property
+    def flux_namespace(self) -> str:
+        return self.namespace or "flux-system"
+
+    @property
+    def has_own_source(self) -> bool:
+        """Whether the tree has a GitRepository of its own. It never takes the name of the one from which Flux installs itself."""
+        return self.install and bool(self.repository)
 
     def annotate(self, manifests: Sequence[Object]) -> list[Object]:
         """Return the manifests with the annotations that the controller needs."""
         needed = {"flux": _for_flux, "argocd": _for_argocd}.get(self.controller)
         return [_with(manifest, needed(manifest["kind"])) for manifest in manifests] if needed else list(manifests)
-
-    def objects(self) -> dict[str, list[dict[str, Any]]]:
-        """Return the file with the controller's own objects, which a person applies once; no file without a controller."""
-        known = {"flux": _flux, "argocd": _argocd}.get(self.controller)
-        return {f"{self.controller}.yaml": known(self)} if known else {}
 
     def lost_guards(self, services: Mapping[str, Mapping[str, Any]]) -> list[str]:
         """Return a warning for each guard of a release that files can't carry. ``services``: as in the result of ``score_info``."""
@@ -86,7 +102,7 @@ def _with(manifest: Object, annotations: Mapping[str, str]) -> Object:
 
 
 def _for_flux(kind: str) -> dict[str, str]:
-    return {"kustomize.toolkit.fluxcd.io/prune": "disabled"} if kind in _KEPT_BY_FLUX else {}
+    return KEPT_BY_FLUX if kind in _KEPT_KINDS else {}
 
 
 def _for_argocd(kind: str) -> dict[str, str]:
@@ -94,33 +110,8 @@ def _for_argocd(kind: str) -> dict[str, str]:
     return kept | ({"argocd.argoproj.io/sync-wave": "1"} if kind in THEN else {})
 
 
-def _flux(puller: Puller) -> list[dict[str, Any]]:
-    """Create a Kustomization for what comes first and another for what waits for it. Flux applies everything of one at the same time."""
-    name = f"slipway-{puller.environment}"
-    return [_kustomization(puller, f"{name}-first", THEN), _kustomization(puller, name, FIRST, dependsOn=[{"name": f"{name}-first"}])]
-
-
-def _kustomization(puller: Puller, name: str, without: Sequence[str], **more: Any) -> dict[str, Any]:
-    left_out = "$patch: delete\napiVersion: v1\nkind: any\nmetadata:\n  name: any\n"
-    return {
-        "apiVersion": "kustomize.toolkit.fluxcd.io/v1",
-        "kind": "Kustomization",
-        "metadata": {"name": name, "namespace": puller.namespace or "flux-system"},
-        "spec": {
-            **more,
-            "interval": "10m",
-            "retryInterval": "1m",
-            "timeout": "10m",
-            "path": f"./{puller.folder}",
-            "prune": True,
-            "wait": True,
-            "sourceRef": {"kind": "GitRepository", "name": puller.source},
-            "patches": [{"target": {"kind": "|".join(without)}, "patch": left_out}],
-        },
-    }
-
-
-def _argocd(puller: Puller) -> list[dict[str, Any]]:
+def argocd(puller: Puller) -> list[dict[str, Any]]:
+    """Return the objects of argocd.yaml."""
     if not puller.repository:
         raise InvalidInput("Argo CD needs the address of the repository: add -e repository=<URL>, or set slipway_tree.repository in the inventory")
     return [

@@ -42,6 +42,12 @@ argument_specs:
             description: Take over a release of this name that somebody else has installed. It is then upgraded, and removed when it leaves the list.
             type: bool
             version_added: 0.1.0
+          pulled:
+            description: >-
+              Leave the chart to a HelmRelease of Flux: it is neither installed nor removed. In C(slipway_charts), write V(false) for a chart that runs
+              should install although the others are in the tree.
+            type: bool
+            version_added: 0.1.0
           unless_running:
             description: >-
               Label selector for a Deployment of a program that the whole cluster shares. If somebody else has installed it, the chart is left out.

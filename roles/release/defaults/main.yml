@@ -24,6 +24,7 @@ release_shared_storage_class: ""
 release_pull_secret_file: ""
 release_tree: {}
 release_tree_objects: []
+release_tree_charts: []
 release_definitions: []
 release_store: {}
 release_scope: {}

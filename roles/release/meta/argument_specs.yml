@@ -147,6 +147,12 @@ argument_specs:
         type: list
         elements: dict
         default: []
+      release_tree_charts:
+        description: Charts that O(release_tree) gets as HelmReleases, as in O(slipway.platform.manifest_tree#module:charts).
+        type: list
+        elements: dict
+        default: []
+        version_added: 0.1.0
       release_definitions:
         description: Manifests of a release that runs, to write into O(release_tree). Then nothing is rendered.
         type: list

@@ -24,6 +24,7 @@
     namespace: "{{ release_namespace }}"
     definitions: "{{ release_definitions or __release_rendered.definitions }}"
     others: "{{ release_tree_objects }}"
+    charts: "{{ release_tree_charts }}"
     delivered: "{{ release_secrets | map(attribute='secret') | unique | list }}"
     services: "{{ __release_described.services }}"
     encrypted: "{{ __release_outputs | select('ansible.builtin.vault_encrypted') | list }}"

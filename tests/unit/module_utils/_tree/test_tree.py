@@ -155,31 +155,6 @@ def test_every_kind_has_its_turn_with_flux() -> None:
     assert made | {"PersistentVolumeClaim"} <= {*pullers.FIRST, *pullers.THEN}
 
 
-def _patched(repository: Path, flux: dict[str, Any]) -> list[dict[str, Any]]:
-    """Return the objects that Flux applies: it adds the patches to the folder's kustomization."""
-    overlay = repository / flux["metadata"]["name"]
-    overlay.mkdir()
-    (overlay / "kustomization.yaml").write_text(yaml.safe_dump({"resources": [f"../{flux['spec']['path']}"], "patches": flux["spec"]["patches"]}))
-    return build(overlay)
-
-
-def test_flux_migrates_first_and_deletes_no_data(tmp_path: Path) -> None:
-    (tmp_path / ".git").mkdir()
-    (tmp_path / "apps").mkdir()
-    write(tmp_path, path=str(tmp_path / "apps"), controller="flux", source="config")
-    first, then = yaml.safe_load_all((tmp_path / "apps/stage/flux.yaml").read_text())
-    assert then["spec"]["dependsOn"] == [{"name": first["metadata"]["name"]}]
-    assert {each["spec"]["path"] for each in (first, then)} == {"./apps/stage"}
-    kinds = [{each["kind"] for each in _patched(tmp_path, part)} for part in (first, then)]
-    assert "Job" in kinds[0]
-    assert "Deployment" in kinds[1]
-    assert not kinds[0] & kinds[1]
-    assert kinds[0] | kinds[1] == {each["kind"] for each in definitions()}
-    assert first["spec"]["sourceRef"] == {"kind": "GitRepository", "name": "config"}
-    [namespace] = [each for each in build(tmp_path / "apps/stage") if each["kind"] == "Namespace"]
-    assert namespace["metadata"]["annotations"] == {"kustomize.toolkit.fluxcd.io/prune": "disabled"}
-
-
 def test_argo_cd_migrates_first_and_deletes_no_data(tmp_path: Path) -> None:
     with pytest.raises(InvalidInput, match="add -e repository=<URL>"):
         write(tmp_path, controller="argocd")

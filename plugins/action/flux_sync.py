@@ -1,0 +1,20 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._tree import options, sync, task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
+
+
+class ActionModule(CoreAction):
+    """A relative path begins in the folder of this run, which only Ansible knows."""
+
+    argument_spec = options.FLUX_SYNC
+
+    def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> sync.Result:
+        return task.flux_sync(params, check_mode, progress, started())
