@@ -242,7 +242,7 @@ def test_each_link_opens_what_belongs_to_its_service(tab: Browser, tmp_path: Pat
     with environment(tab, tmp_path, {"shop": "busy", "shop-api": "busy"}, more=UP | cpu) as (page, running):
         running.post("intake", "/v1/traces", json.dumps({"resourceSpans": spans}))
         for name in ("shop", "shop-api"):
-            line = {"_msg": f"said by {name}!", "kubernetes.pod_namespace": "hello", "kubernetes.pod_labels.app.kubernetes.io/name": name}
+            line = {"_msg": f"said by {name}!", "kubernetes.pod_namespace": "hello", "kubernetes.pod_labels.app.kubernetes.io/instance": name}
             running.post("logs", "/insert/jsonline", json.dumps(line | {"_time": int(time.time()) - 600}))
         running.post("logs", "/internal/force_flush", "")
         dashboard = page.follow("Dashboard of shop", "20 req/s")

@@ -13,7 +13,7 @@ from statistics import fmean
 
 from ansible_collections.slipway.platform.plugins.module_utils._door.labels import COMPONENT, NEXT, selector
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import listing, values
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import listing, primaries, values
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import process_of, service_of
@@ -110,7 +110,8 @@ def read(client: Client, namespace: str, now: datetime) -> Cluster:
         return listing.each(client, _KINDS[kind])
 
     pods, jobs, scalers = own("Pod"), own("Job"), own("HorizontalPodAutoscaler", "")
-    found = [_deployment(each, pods, scalers) for each in own("Deployment")] + [_cron_job(each, pods, jobs, now) for each in own("CronJob")]
+    deployments = primaries.serving(own("Deployment"), primaries.lookup(client, namespace))
+    found = [_deployment(each, pods, scalers) for each in deployments] + [_cron_job(each, pods, jobs, now) for each in own("CronJob")]
     workloads = tuple(
         sorted((each for each in found if each.component in _COMPONENTS), key=lambda one: (one.service, _COMPONENTS.index(one.component), one.name))
     )

@@ -9,6 +9,8 @@ from collections.abc import Collection, Mapping, Sequence
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl, Object
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import INSTANCE
 
 NAME, COMPONENT, PROCESS = "app.kubernetes.io/name", "app.kubernetes.io/component", "slipway.platform/process"
 MANAGED = "app.kubernetes.io/managed-by"
@@ -20,8 +22,8 @@ COMPONENTS = {WEB: ("service", NEXT), "migrate": ("migration",), RUN: (RUN,)}
 
 
 def selector(service: str) -> str:
-    """Select the objects of a service; with "", of all."""
-    return f"{MANAGED}=slipway,{NAME}" + (f"={service}" if service else "")
+    """Select the objects of a service; with "", of all. Flagger changes the name in the labels of its pods, but not the instance."""
+    return f"{MANAGED}=slipway," + (f"{INSTANCE}={service}" if service else NAME)
 
 
 def of(found: Object) -> dict[str, str]:
@@ -46,7 +48,12 @@ def choose(kind: str, word: str, known: Collection[str]) -> str:
 
 def workloads(kubectl: Kubectl, service: str, plurals: Sequence[str] = ("deployments", "cronjobs")) -> dict[str, Object]:
     """Return the workload of each process in the release. A new version that a rollout still judges is left out."""
-    found = {process(of(each)): each for plural in plurals for each in kubectl.items(plural, selector(service)) if _template_component(each) != NEXT}
+
+    def named(name: str) -> Object | None:
+        return next(iter(kubectl.items("deployments", f"{NAME}={name}")), None)
+
+    serving = primaries.serving((each for plural in plurals for each in kubectl.items(plural, selector(service))), named)
+    found = {process(of(each)): each for each in serving if _template_component(each) != NEXT}
     if not found:
         raise NotFound(f"{service} has no release in the namespace {kubectl.namespace}: release it first")
     return found

@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl imp
 from ansible_collections.slipway.platform.plugins.module_utils._door.logs import Line, Wanted, sortable
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._http.site import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import INSTANCE
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
@@ -56,7 +57,7 @@ def query(namespace: str, wanted: Wanted, alive: Collection[str], most: int) -> 
     filters = [
         (among("kubernetes.pod_namespace", namespace), True),
         (among(_LABEL + labels.MANAGED, "slipway"), True),
-        (among(_LABEL + labels.NAME, wanted.service), wanted.service),
+        (among(_LABEL + INSTANCE, wanted.service), wanted.service),
         (process, wanted.process),
         (among("kubernetes.pod_name", wanted.pod), wanted.pod),
         (f"_time:>={stamp(wanted.since)}", wanted.since),

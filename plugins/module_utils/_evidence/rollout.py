@@ -65,7 +65,7 @@ def _settled(cluster: Cluster, subject: Subject, say: Callable[[str], None]) -> 
     if verdict(subject.deployment).state != "waiting":
         return subject
     say(f"waiting until all pods of {subject.service} are ready")
-    cluster.wait(lambda: verdict(cluster.need(DEPLOYMENT, subject.namespace, subject.service)).state != "waiting", SETTLE_SECONDS, pause=2.0)
+    cluster.wait(lambda: verdict(cluster.need(DEPLOYMENT, subject.namespace, subject.workload)).state != "waiting", SETTLE_SECONDS, pause=2.0)
     return Subject.of(cluster, subject.namespace, subject.service)
 
 
@@ -75,7 +75,7 @@ def _replace(cluster: Cluster, subject: Subject, stamp: str, say: Callable[[str]
     template = subject.deployment["spec"]["template"]
     before = (template.get("metadata", {}).get("annotations") or {}).get(RESTARTED)
     old = _uids(cluster, subject)  # an autoscaler may have added some by now
-    target = Target(Key("apps", "Deployment", subject.namespace, subject.service), DEPLOYMENT, _annotate(cluster, subject, stamp))
+    target = Target(Key("apps", "Deployment", subject.namespace, subject.workload), DEPLOYMENT, _annotate(cluster, subject, stamp))
     client.until = client.clock() + ROLLOUT_SECONDS
     problem = _until_replaced(cluster, subject, target, say)
     client.until = None
@@ -111,7 +111,7 @@ def _uids(cluster: Cluster, subject: Subject) -> set[str]:
 
 def _annotate(cluster: Cluster, subject: Subject, value: str | None) -> dict[str, Any]:
     """Set the annotation, or remove it with None."""
-    return cluster.client.merge(DEPLOYMENT, subject.namespace, subject.service, {"spec": {"template": {"metadata": {"annotations": {RESTARTED: value}}}}})
+    return cluster.client.merge(DEPLOYMENT, subject.namespace, subject.workload, {"spec": {"template": {"metadata": {"annotations": {RESTARTED: value}}}}})
 
 
 def _shown(counts: Counts) -> dict[str, Any]:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.execute import Execute, Target
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind
@@ -61,9 +62,14 @@ class Subject:
 
     @classmethod
     def of(cls, cluster: Cluster, namespace: str, service: str) -> Subject:
-        deployment = cluster.need(DEPLOYMENT, namespace, service)
+        (deployment,) = primaries.serving([cluster.need(DEPLOYMENT, namespace, service)], primaries.lookup(cluster.client, namespace))
         pods = [pod for pod in pods_of(cluster, deployment) if not pod["metadata"].get("deletionTimestamp")]
         return cls(namespace, service, deployment, tuple(sorted(pods, key=lambda pod: (not is_ready(pod), pod["metadata"]["name"]))))
+
+    @property
+    def workload(self) -> str:
+        """The name of the Deployment. Under Flagger, it differs from that of the service."""
+        return str(self.deployment["metadata"]["name"])
 
     @property
     def container(self) -> Object:

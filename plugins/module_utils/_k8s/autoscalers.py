@@ -12,7 +12,7 @@ from contextlib import suppress
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Item, Plan, obsolete
 
 AUTOSCALER = BUILT_IN["autoscaling", "v2", "HorizontalPodAutoscaler"]
@@ -43,11 +43,15 @@ def handed_over(item: Item, planned: Plan) -> int | None:
 def hold(client: Client, planned: Plan) -> None:
     """Give the number of pods a second owner where the manifest is about to drop it. The autoscaler takes it over when it first scales."""
     for item in planned.items:
-        if item.kind is not None and (pods := handed_over(item, planned)) is not None:
-            metadata = {"name": item.key.name, "namespace": item.key.namespace}
-            number = {"apiVersion": item.kind.api_version, "kind": item.key.kind, "metadata": metadata, "spec": {"replicas": pods}}
-            with suppress(Conflict):  # somebody has scaled it meanwhile, and so owns the number
-                client.apply(item.kind, number, manager=_HOLDER)
+        if item.kind is not None and item.live is not None and handed_over(item, planned) is not None:
+            hold_replicas(client, item.kind, item.live)
+
+
+def hold_replicas(client: Client, kind: Kind, live: Object) -> None:
+    metadata = {key: live["metadata"][key] for key in ("name", "namespace")}
+    number = {"apiVersion": kind.api_version, "kind": kind.kind, "metadata": metadata, "spec": {"replicas": live["spec"]["replicas"]}}
+    with suppress(Conflict):  # somebody has scaled it meanwhile, and so owns the number
+        client.apply(kind, number, manager=_HOLDER)
 
 
 def replaced(planned: Plan) -> dict[Key, Object]:

@@ -21,14 +21,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 
 NAME = "app.kubernetes.io/name"
+INSTANCE = "app.kubernetes.io/instance"
+PRIMARY = "-primary"
+"""Flagger appends this to the name of a service in the pods that serve its users (primaries.py)."""
 PROCESS = "slipway.platform/process"
 """Label of the objects and pods of a further process or a scheduled job, with its name."""
 SECRET_VERSIONS = "slipway.platform/secret-versions"
 """Annotation of a pod template: ``name=version`` of each Secret that it reads, with commas between them."""
 
 
-def service_of(manifest: Object) -> str:
-    return str((manifest["metadata"].get("labels") or {}).get(NAME, ""))
+def service_of(manifest: Mapping[str, Any]) -> str:
+    labels = manifest["metadata"].get("labels") or {}
+    name = str(labels.get(NAME, ""))
+    return name.removesuffix(PRIMARY) if name == f"{labels.get(INSTANCE)}{PRIMARY}" else name
 
 
 def process_of(manifest: Mapping[str, Any]) -> str:

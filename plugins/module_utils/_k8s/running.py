@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, parts
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
@@ -27,6 +27,8 @@ class Running:
 
     ``services``, by name: ``{image, digest, replicas, ready_replicas, pods: [{name, digest, ready}], as_wanted}``, and ``processes`` with the same for each
     further one; ``images``, by name: ``{reference, tag}`` of the images that were given to the release, in the format of the role ``release``.
+
+    Under Flagger, a service describes the pods that serve, and has ``flagger``: ``{state, reason, image}`` of the committed version.
     """
 
     revision: int
@@ -54,14 +56,22 @@ def read(params: Mapping[str, Any]) -> Running:
         deployments = [d for d in deployments if d["metadata"]["name"] in released or FLUX_OWNER in d["metadata"]["labels"]]
     pods = client.find(_POD, namespace) if deployments else []
     listed = [{"revision": r.number, "status": r.status, "created": r.created, "restores": r.restores, "author": r.author} for r in revisions]
-    return Running(now.number if now else 0, listed, services(deployments, pods), images(deployments))
+    serving = primaries.serving(deployments, primaries.lookup(client, namespace))
+    found = services(serving, pods)
+    for target in filter(primaries.is_target, deployments):
+        service = target["metadata"]["name"]
+        primary = next((d for d in serving if d["metadata"]["name"] == service + parts.PRIMARY), None)
+        progress = primaries.progress(target, primary, client.get(primaries.CANARY, namespace, service))
+        found[service]["flagger"] = progress | {"image": _container(target)["image"]}
+        found[service]["as_wanted"] &= progress["state"] == primaries.SERVING
+    return Running(now.number if now else 0, listed, found, images(deployments))
 
 
 def services(deployments: Iterable[Object], pods: Iterable[Object]) -> dict[str, dict[str, Any]]:
     """Return the wanted image of each service and the images of its pods. The first container is the service, the others are sidecars."""
     pods = list(pods)
     seen = [(d, _service(d, [p for p in pods if _selected(p, d)])) for d in deployments]
-    found = {d["metadata"]["name"]: one for d, one in seen if not parts.process_of(d)}
+    found = {primaries.name_of(d): one for d, one in seen if not parts.process_of(d)}
     for deployment, one in seen:
         if parts.process_of(deployment) and (service := found.get(parts.service_of(deployment))):
             service.setdefault("processes", {})[parts.process_of(deployment)] = one

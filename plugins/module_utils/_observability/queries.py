@@ -38,7 +38,15 @@ def duration(quantile: float, selector: str) -> str:
     return f"histogram_quantile({quantile}, {durations(selector)})"
 
 
+def backend(namespace: str, service: str) -> str:
+    """Return the condition for the requests that the gateway passes to a Kubernetes Service.
+
+    Traefik names backends ``httproute-...-svc-<namespace>-<service>-<number>@...``, and before 3.7.6 ``<namespace>-<service>-http-<port>@...``.
+    """
+    return f'backend=~".+-svc-{namespace}-{service}-[0-9]+@.+|{namespace}-{service}-http-[0-9]+@.+"'
+
+
 def next_share(selector: str) -> str:
     """Return the share of the requests that the new version of a service gets, beside the old one."""
-    beside = f'{selector},backend=~".+-next(-http)?-[0-9]+@.+"'
+    beside = f'{selector},backend=~".+-(next|canary)(-http)?-[0-9]+@.+"'
     return " / ".join(f"sum by (service) (rate(traefik_service_requests_total{{{chosen}}}[1m]))" for chosen in (beside, selector))

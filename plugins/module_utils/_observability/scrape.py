@@ -12,6 +12,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import PRIMARY
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Endpoint, Scene, Service
 
 Config = dict[str, Any]
@@ -144,6 +145,7 @@ def _services(scene: Scene, observed: Sequence[Service]) -> Config:
         "pod",
         scene.sample_limit,
         [
+            _own_name(),
             _select("keep", [f"{_META}_namespace", f"{_APP}_name", f"{_META}_pod_container_port_number"], wanted),
             *_running(),
             _copy(f"{_ANNOTATION}_path", "__metrics_path__"),
@@ -177,11 +179,14 @@ def _gateway_services(scene: Scene) -> list[Config]:
     ``<namespace>-<service>-http-<port>``.
     """
     namespace = scene.namespace
-    routed = {service.name: "|".join(service.routes) for service in scene.services if service.routes}
-    named = [
-        {**_copy("service", "service", f"httproute-{namespace}-(?:{routes})-gw-.+|{namespace}-{name}(?:-next)?-http-[0-9]+@.+"), "replacement": name}
-        for name, routes in routed.items()
-    ]
+    taken = {service.name for service in scene.services}
+    named = []
+    for service in (each for each in scene.services if each.routes):
+        # Flagger's route has the name of the service.
+        routes = "|".join([*service.routes, *(() if any(service.name in each.routes for each in scene.services) else (service.name,))])
+        ends = "|".join(["-next", *(end for end in (PRIMARY, "-canary") if service.name + end not in taken)])
+        names = f"httproute-{namespace}-(?:{routes})-gw-.+|{namespace}-{service.name}(?:{ends})?-http-[0-9]+@.+"
+        named.append({**_copy("service", "service", names), "replacement": service.name})
     return [_copy("service", "backend"), *named] if named else []
 
 
@@ -206,6 +211,7 @@ def _annotated(scene: Scene, observed: Sequence[Service]) -> Config:
         scene.sample_limit,
         [
             _select("keep", [f"{_ANNOTATION}_scrape"], "true"),
+            _own_name(),
             _select("drop", [f"{_META}_namespace", f"{_APP}_name"], others),
             *_by_annotation(),
             *_pod_labels(),
@@ -263,6 +269,11 @@ def _confined(job: Config, namespaces: Sequence[str]) -> Config:
 
 def limits(samples: int) -> Config:
     return {"sample_limit": samples, "series_limit": _SERIES * samples}
+
+
+def _own_name() -> Config:
+    """Give the pods of Flagger's primary the name of their service."""
+    return {"source_labels": [f"{_APP}_managed_by", f"{_APP}_name", f"{_APP}_instance"], "regex": f"slipway;.+{PRIMARY};(.+)", "target_label": f"{_APP}_name"}
 
 
 def _running() -> list[Config]:

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import jinja2
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import PRIMARY
 from ansible_collections.slipway.platform.plugins.module_utils._observability import alert, alerts, asleep, boards, dashboards, objectives, queries, scrape
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Scene, Service
 
@@ -47,7 +48,7 @@ def plan(scene: Scene) -> dict[str, Any]:
         "heartbeat": alerts.HEARTBEAT,
         "paging": [alert.PAGE, alert.CRITICAL],
         "dashboard": dashboards.vmui(boards.services(scene.namespace), dashboards.SERVICE),
-        "logs": f'kubernetes.pod_namespace:="{scene.namespace}" "kubernetes.pod_labels.app.kubernetes.io/name":="{dashboards.SERVICE}"',
+        "logs": f'kubernetes.pod_namespace:="{scene.namespace}" "kubernetes.pod_labels.app.kubernetes.io/instance":="{dashboards.SERVICE}"',
         "runbooks": {f"{alert.RUNBOOKS}/{path.name}": path.read_text() for path in sorted(_RUNBOOKS.glob("*.md"))},
     }
 
@@ -67,6 +68,9 @@ def _expected(service: Service) -> dict[str, Any]:
 def _figures(scene: Scene) -> dict[str, str]:
     here, every = f'namespace="{scene.namespace}"', 'service!=""'
     ours = f'{here},label_app_kubernetes_io_managed_by="slipway",label_app_kubernetes_io_component=~"service|next|process|cron"'
+    name = "label_app_kubernetes_io_name"
+    copies = f'timestamp(kube_deployment_labels{{{here},{name}=~".+{PRIMARY}",label_app_kubernetes_io_managed_by=""}})'
+    of_flagger = f'label_replace({copies},"{name}","$1","{name}","(.+){PRIMARY}")'
     counts = {"wanted": "spec_replicas", "pods": "status_replicas", "ready": "status_replicas_ready", "updated": "status_replicas_updated"}
     return {
         "now": "vector(time())",
@@ -76,7 +80,7 @@ def _figures(scene: Scene) -> dict[str, str]:
         "asleep": asleep.series(scene.namespace),
         "muted": asleep.muting(scene.namespace),
         # After a restart of the store, the series with the version before does not end at once.
-        "deployments": f"topk by (deployment) (1, timestamp(kube_deployment_labels{{{ours}}}))",
+        "deployments": f"topk by (deployment) (1, timestamp(kube_deployment_labels{{{ours}}}) or {of_flagger})",
         **{name: f"max by (deployment) (kube_deployment_{metric}{{{here}}})" for name, metric in counts.items()},
         "jobs": f"kube_cronjob_labels{{{ours}}}",
         "suspended": f"max by (cronjob) (kube_cronjob_spec_suspend{{{here}}})",

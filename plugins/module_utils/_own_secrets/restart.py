@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import wait
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import SECRET_VERSIONS
@@ -25,7 +25,8 @@ _OURS = "app.kubernetes.io/managed-by=slipway"
 def restart(client: Client, namespace: str, name: str, check_mode: bool, progress: Progress) -> tuple[list[str], list[str]]:
     """Return the Deployments that use a secret of the store, and those among them that had to restart. Raise ``NotReady`` if new pods fail."""
     copies = {copy.name: copy.version for copy in map(from_object, client.find(store.SECRET, namespace, labels=f"{NAME}={name}"))}
-    users = {each["metadata"]["name"]: each for each in client.find(_DEPLOYMENT, namespace, labels=_OURS) if _versions(each).keys() & copies.keys()}
+    serving = primaries.serving(client.find(_DEPLOYMENT, namespace, labels=_OURS), primaries.lookup(client, namespace))
+    users = {each["metadata"]["name"]: each for each in serving if _versions(each).keys() & copies.keys()}
     late = sorted(user for user, each in users.items() if _renewed(each, copies) != _versions(each))
     if check_mode:
         return sorted(users), late

@@ -21,10 +21,10 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import NAME, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.ledger import Record
 
 YES, NO, UNKNOWN = "yes", "no", "unknown"
-_SERVICE_LABEL = "app.kubernetes.io/name"
 _KINDS = (("initContainerStatuses", "init"), ("containerStatuses", "container"), ("ephemeralContainerStatuses", "ephemeral"))
 _ID = re.compile(r"sha256:[0-9a-f]{64}")
 _DIGEST = re.compile(r"sha(?:256:[0-9a-f]{64}|512:[0-9a-f]{128})\Z")
@@ -108,10 +108,6 @@ def living(pods: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     return [pod for pod in pods if not pod["metadata"].get("deletionTimestamp") and _phase(pod) not in ("Succeeded", "Failed")]
 
 
-def service_of(pod: Mapping[str, Any]) -> str:
-    return str((pod["metadata"].get("labels") or {}).get(_SERVICE_LABEL, ""))
-
-
 def source_of(wanted: Intended) -> str:
     return "the record" if wanted.signer else "the release"
 
@@ -148,7 +144,7 @@ def _pod(pod: Mapping[str, Any], records: Mapping[str, Intended]) -> PodVerdict:
     containers = tuple(_container(found, record) for found in _containers(pod))
     worst = next((c for verdict in (NO, UNKNOWN) for c in containers if c.verdict == verdict), None)
     if record is None:
-        verdict, reason = UNKNOWN, f"there is no record of {service}" if service else f"it has no label {_SERVICE_LABEL}, so it matches no record"
+        verdict, reason = UNKNOWN, f"there is no record of {service}" if service else f"it has no label {NAME}, so it matches no record"
     elif worst:
         verdict, reason = worst.verdict, f"{worst.name}: {worst.reason}"
     else:

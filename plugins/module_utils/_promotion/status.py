@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils import _table
 from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Finding, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._gates.model import short
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, night
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, night, parts
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import NAMESPACE, Store
@@ -222,7 +222,9 @@ def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told
         service = _service(name, intended.get(name), coming.get(name), looked, pods, unknown)
         if name in uncovered and not unknown:
             service = replace(service, as_intended=NO, reason=f"revision {serving[name].number} released {service.digest}, which no record or bypass covers")
-        healthy, why = _health(looked.services.get(name), [pod for pod in seen.pods if running.service_of(pod) == name], now)
+        if (flagger := looked.services.get(name, {}).get("flagger", {})).get("reason") and not unknown:
+            service = replace(service, as_intended=NO, reason=flagger["reason"])
+        healthy, why = _health(looked.services.get(name), [pod for pod in seen.pods if parts.service_of(pod) == name], now)
         if seen.sleep.told and healthy == YES and not pods:
             healthy, why = ASLEEP, seen.sleep.told
         bypass = seen.bypasses.get(serving[name].image, {}) if name in serving else {}

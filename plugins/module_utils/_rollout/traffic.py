@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.gateway impo
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import ENDPOINT_SLICE
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
+from ansible_collections.slipway.platform.plugins.module_utils._observability import queries
 from ansible_collections.slipway.platform.plugins.module_utils._observability.scrape import GATEWAY, GATEWAY_SECONDS
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.compose import name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.counts import Counts
@@ -61,10 +62,7 @@ def _ranges(window: Window) -> list[range]:
 
 @dataclass(frozen=True)
 class Gateway:
-    """Traefik's metrics. It names backends ``httproute-...-svc-<namespace>-<service>-<number>@...``.
-
-    Before 3.7.6, their names are ``<namespace>-<service>-http-<port>@...``.
-    """
+    """Traefik's metrics."""
 
     monitoring: Metrics
     namespace: str
@@ -73,8 +71,7 @@ class Gateway:
         return [Window(start, start + starts.step) for starts in _ranges(window) for start in starts]
 
     def requests(self, service: str, new: bool, window: Window, timed: bool = True) -> dict[int, Counts]:
-        name = f"{self.namespace}-{_backend(service, new)}"
-        chosen = self.monitoring.own(f'backend=~".+-svc-{name}-[0-9]+@.+|{name}-http-[0-9]+@.+"')
+        chosen = self.monitoring.own(queries.backend(self.namespace, _backend(service, new)))
         brief = f'{{{chosen},protocol!~"websocket|sse"}}'  # a stream lasts as long as its user stays
         codes = self._increase(f"traefik_service_requests_total{{{chosen}}}", "code", window)
         took = self._increase(f"traefik_service_request_duration_seconds_sum{brief}", "code", window) if timed else {}

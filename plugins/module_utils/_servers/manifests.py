@@ -47,7 +47,8 @@ def _of_instance(servers: Servers, instance: Instance, version: str, users: Sequ
     labels = servers.labels | {"app.kubernetes.io/instance": instance.name}
     port = {"name": servers.type, "port": servers.port, "targetPort": servers.type}
     yield _object(servers, "v1", "Service", instance.name, labels, spec={"selector": labels, "ports": [port]})
-    yield _policy(servers, instance.name, labels, servers.type, *(_pods(*service) for service in sorted({(each.namespace, each.service) for each in users})))
+    services = sorted({(each.namespace, each.service) for each in users})
+    yield _policy(servers, instance.name, labels, servers.type, *(peer for service in services for peer in _pods(*service)))
     template = {"metadata": {"labels": labels, "annotations": _annotations(servers, instance, version)}, "spec": _pod(servers, instance)}
     common = {"replicas": 1, "revisionHistoryLimit": 3, "selector": {"matchLabels": labels}, "template": template}
     if servers.storage is None:
@@ -63,12 +64,10 @@ def _of_instance(servers: Servers, instance: Instance, version: str, users: Sequ
         yield _object(servers, "apps/v1", "StatefulSet", _short(instance.name), labels, spec=common | stateful)
 
 
-def _pods(namespace: str, service: str) -> Manifest:
-    """Return the pods of a service, for a NetworkPolicy."""
-    return {
-        "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}},
-        "podSelector": {"matchLabels": {"app.kubernetes.io/name": service}},
-    }
+def _pods(namespace: str, service: str) -> list[Manifest]:
+    """Return the pods of a service, for a NetworkPolicy. Flagger gives its own another name."""
+    ways = ({"app.kubernetes.io/name": service}, {"app.kubernetes.io/managed-by": "slipway", "app.kubernetes.io/instance": service})
+    return [{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}}, "podSelector": {"matchLabels": labels}} for labels in ways]
 
 
 def _pod(servers: Servers, instance: Instance) -> Manifest:

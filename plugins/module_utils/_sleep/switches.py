@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, FLUX_TREE, KUSTOMIZATION, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.night import Switch
@@ -69,7 +70,7 @@ def _objects(client: Client, scope: Scope) -> Iterator[tuple[str, Object]]:
         if scope.puller["kind"] == KUSTOMIZATION.kind:  # those of the services work on without the one that has created them
             yield from ((PULLER, live) for live in client.find(KUSTOMIZATION, scope.puller["namespace"], f"{FLUX_TREE}={scope.puller['name']}"))
     for place, found in zip(places, client.map(lambda place: client.find(*place[1:]), places), strict=True):
-        yield from ((place[0], live) for live in found)
+        yield from ((place[0], live) for live in primaries.with_primaries(found, primaries.lookup(client, place[2])))
     yield from ((ADDONS, live) for name in scope.addons if (live := client.get(DEPLOYMENT, "kube-system", name)))
 
 

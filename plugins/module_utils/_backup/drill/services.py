@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.twi
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Part
 from ansible_collections.slipway.platform.plugins.module_utils._door import labels
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Denied, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, needs
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, needs, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects
@@ -47,6 +47,7 @@ class Released:
 def read(client: Client, namespace: str, wanted: Collection[str], left_out: Collection[str]) -> Released:
     """Read the services that are ``wanted``, and all that they call."""
     deployments, jobs, policies = client.map(lambda kind: client.find(kind, namespace, labels=labels.selector("")), (_DEPLOYMENT, _JOB, _POLICY))
+    deployments = primaries.serving(deployments, primaries.lookup(client, namespace))
     web = {labels.of(each)[labels.NAME]: each for each in deployments if labels.of(labels.template(each)).get(labels.COMPONENT) == "service"}
     names = with_callees(wanted, policies, web.keys() - set(left_out))
     services = [twins.of_service(_original(client, namespace, name, web[name]), _migration(name, web[name], jobs)) for name in names]

@@ -7,11 +7,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from ansible_collections.slipway.platform.plugins.module_utils._door.labels import MANAGED, NAME
+from ansible_collections.slipway.platform.plugins.module_utils._door.labels import MANAGED
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import wait
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
 
 _DEPLOYMENT, _CRON_JOB, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["", "v1", "Pod"]
@@ -55,11 +56,15 @@ class Services:
 
     def wait(self, workloads: Collection[str]) -> None:
         """Raise ``NotReady`` with the cause if a workload does not start."""
-        found = [each for each in self.client.find(_DEPLOYMENT, self.namespace, _OURS) if f"Deployment/{_name(each)}" in workloads]
+        found = [each for each in self._find(_DEPLOYMENT) if f"Deployment/{_name(each)}" in workloads]
         wait.ready_within(self.client, _SECONDS, found, _OURS, self.progress)
 
     def _of(self, names: Collection[str], kind: Kind, fields: str = "") -> list[Object]:
-        return [each for name in names for each in self.client.find(kind, self.namespace, f"{_OURS},{NAME}={name}", fields)]
+        return [each for each in self._find(kind, fields) if service_of(each) in names]
+
+    def _find(self, kind: Kind, fields: str = "") -> list[Object]:
+        found = self.client.find(kind, self.namespace, _OURS, fields)
+        return primaries.with_primaries(found, primaries.lookup(self.client, self.namespace)) if kind == _DEPLOYMENT else found
 
     def _scale(self, workloads: Mapping[str, int]) -> None:
         for workload, pods in workloads.items():

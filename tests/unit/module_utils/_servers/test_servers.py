@@ -122,7 +122,8 @@ def test_two_services_share_a_server_that_outlives_the_first_of_them(api: KubeAp
 
     def admitted() -> list[str]:
         [rule] = api.objects[f"/apis/networking.k8s.io/v1/namespaces/{kind}/networkpolicies/shop-store"]["spec"]["ingress"]
-        return [each["podSelector"]["matchLabels"]["app.kubernetes.io/name"] for each in rule["from"]]
+        peers = [each["podSelector"]["matchLabels"] for each in rule["from"]]
+        return list(dict.fromkeys(each.get("app.kubernetes.io/name") or each["app.kubernetes.io/instance"] for each in peers))
 
     host = f"shop-store.{kind}.svc.cluster.local"
     assert seen(ensure(api, tmp_path, kind, shop, stock)) == [("shop", "shop-store", host), ("stock", "shop-store", host)]
@@ -146,10 +147,8 @@ def test_the_cluster_admits_the_pods_and_lets_only_their_service_in(kind: str) -
     assert policies["default-deny"] == {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}
     [rule] = policies["shop-store"]["ingress"]
     assert rule["from"] == [
-        {
-            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "hello"}},
-            "podSelector": {"matchLabels": {"app.kubernetes.io/name": "shop"}},
-        }
+        {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "hello"}}, "podSelector": {"matchLabels": labels}}
+        for labels in ({"app.kubernetes.io/name": "shop"}, {"app.kubernetes.io/managed-by": "slipway", "app.kubernetes.io/instance": "shop"})
     ]
 
 
