@@ -137,6 +137,7 @@ suites:
       - tests/unit/module_utils/_door
       - tests/unit/module_utils/_dumps
       - tests/unit/module_utils/_evidence
+      - tests/unit/module_utils/_flagger
       - tests/unit/module_utils/_gateway
       - tests/unit/module_utils/_k8s
       - tests/unit/module_utils/_own_secrets
@@ -157,7 +158,7 @@ suites:
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
     packages:
-      [_charts, _door, _dumps, _evidence, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree,
+      [_charts, _door, _dumps, _evidence, _flagger, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree,
        _unused, _vault]
     roles: [ingress, postgres, registry, secrets]
     paths: [slipway, tests/golden, tests/support]

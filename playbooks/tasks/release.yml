@@ -40,6 +40,8 @@
         release_pull_secret_file: "{{ registry_result.pull_secret_file }}"
         release_tree: "{{ __tree | default(slipway.tree) }}"
         release_tree_charts: "{{ slipway.charts | selectattr('pulled', 'defined') if release_tree else [] }}"
+        # render.yml changes nothing in the cluster.
+        release_flagger: "{{ slipway.flagger | combine({} if __tree is defined else {'kubeconfig': slipway.kubeconfig}) }}"
         release_tree_objects: >-
           {{ secrets_result.objects | default(undef('deliver the secrets again first, with site.yml --tags secrets: an earlier release of Slipway did not keep
           the manifests of that') if release_tree and secrets_result.provider | default('') == 'aws' else []) }}

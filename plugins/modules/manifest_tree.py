@@ -66,6 +66,11 @@ options:
         description: Have the playbooks write the charts of C(slipway_charts) that come from a repository as HelmReleases. Defaults to O(tree.install).
         type: bool
         version_added: 0.1.0
+      rollouts:
+        description: Controller that carries out canary and blue/green rollouts. If omitted, the pods of all services are replaced one after the other.
+        type: str
+        choices: [flagger]
+        version_added: 0.1.0
       state_dir:
         description: Folder with the environment's own state, in which no tree may be.
         type: path
@@ -103,6 +108,50 @@ options:
     elements: dict
     default: []
     version_added: 0.1.0
+  flagger:
+    description: Surroundings of Flagger, for O(tree.rollouts=flagger).
+    type: dict
+    version_added: 0.1.0
+    suboptions:
+      namespace:
+        description: Namespace in which Flagger runs. Defaults to C(flagger-system).
+        type: str
+      tester_namespace:
+        description: Namespace of the Service C(flagger-loadtester). Defaults to C(charts).
+        type: str
+      tester_isolated:
+        description: Whether network policies close that namespace. Then the tree has one that admits Flagger.
+        type: bool
+      metrics_url:
+        description: Address at which Flagger asks Prometheus' API. Without it, no metrics judge a version.
+        type: str
+      metrics_namespace:
+        description: Namespace of Slipway's own store of metrics. The tree gets a network policy that admits Flagger there.
+        type: str
+      metrics_environment:
+        description: Value of the label C(environment) in a team's Prometheus.
+        type: str
+      metrics_tenant:
+        description: Tenant in a team's Prometheus.
+        type: str
+      metrics_login:
+        description: Whether Flagger logs in to Prometheus, with the Secret C(flagger-metrics).
+        type: bool
+      gateway_address:
+        description: Host and port of the gateway inside the cluster, for smoke tests and load. If omitted, they go to the public address.
+        type: str
+      gateway_measured:
+        description: Whether Prometheus has the metrics of Slipway's own gateway.
+        type: bool
+      gateway_cookies:
+        description: Whether a route can set a cookie for one of its backends. Defaults to V(true).
+        type: bool
+      at_once:
+        description: Give all users the new version without steps and tests.
+        type: bool
+      kubeconfig:
+        description: The cluster, which the module prepares before a service comes to Flagger or leaves it. Without it, no service can leave.
+        type: path
   encrypted:
     description: Values that the inventory encrypts. The task fails if a manifest has one.
     type: list

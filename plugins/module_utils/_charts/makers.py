@@ -31,6 +31,8 @@ CHARTS: Mapping[str, Chart] = {
     "istiod": _istio("istiod"),
     "istio-cni": _istio("cni"),
     "ztunnel": _istio("ztunnel"),
+    "flagger": Chart("https://flagger.app", "flagger", "1.43.0", "flagger-system", "app.kubernetes.io/name=flagger"),
+    "flagger-loadtester": Chart("https://flagger.app", "loadtester", "0.37.0"),
     "velero": Chart("https://vmware-tanzu.github.io/helm-charts", "velero", "12.1.0", "velero", "component=velero"),
     "flux": Chart("https://fluxcd-community.github.io/helm-charts", "flux2", "2.18.3", "flux-system", "app.kubernetes.io/component=kustomize-controller"),
 }

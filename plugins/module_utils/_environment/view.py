@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     charts,
     checks,
     closing,
+    flagger,
     gateway,
     gitops,
     home,
@@ -117,6 +118,7 @@ def _services(environment: Environment) -> dict[str, Any]:
         "route_namespaces": environment.route_namespaces,
         "tree": environment.tree,
         "installs_flux": gitops.installs(environment.settings),
+        "flagger": flagger.view(environment),
         "admission": admission.view(environment),
     }
 

@@ -82,7 +82,7 @@ def gather(
     warnings += [text for context in found for text in (*processes.warnings(context), *_about_extensions(context), *_unused_hosts(context))]
     warnings += _unused_items(environment.provided, found)
     return Info(
-        {context.name: _describe(context) for context in found},
+        {context.name: _describe(context) | (_rollout(context) if provided is not None else {}) for context in found},
         builds,
         _resources(found, namespace, login_secret or ""),
         hosts,
@@ -225,6 +225,12 @@ def _guards(context: Context) -> list[str]:
         "migrate.plan": workload.migration and workload.migration.plan,
     }
     return [name for name, given in wanted.items() if given]
+
+
+def _rollout(context: Context) -> dict[str, Any]:
+    """Return the settings of a canary or blue/green rollout, for a tree with Flagger."""
+    found = rollout.strategy(context)
+    return {"rollout": found} if found and found["strategy"] != rollout.ROLLING else {}
 
 
 def _hosts(context: Context) -> set[str]:

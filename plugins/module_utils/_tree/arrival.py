@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils import _table
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import objects, running
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import objects, primaries, running
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
@@ -102,6 +102,9 @@ class Scene:
                 return Verdict.NOT_YET, f"the last run wrote {_short(wanted)}, which {self.folder} lacks: push or merge its commit, or write the files again"
         if stands := self._on_the_way(service):
             return stands
+        if (flagger := (live or {}).get("flagger", {})).get("reason") and flagger["image"] == (wanted or flagger["image"]):
+            rejected = flagger["state"] == primaries.REJECTED
+            return Verdict.BAD if rejected else Verdict.NOT_YET, flagger["reason"], rejected
         if not there or not live:
             if service in self._unpushed and not self.pulled:
                 return Verdict.NOT_YET, "it is committed, but not pushed"

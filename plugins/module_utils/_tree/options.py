@@ -19,7 +19,15 @@ _TREE: dict[str, Any] = {
     "install": {"type": "bool", "default": False},
     "login_files": {"type": "dict"},
     "charts": {"type": "bool"},
+    "rollouts": {"type": "str", "choices": ["flagger"]},
     "state_dir": {"type": "path"},
+}
+
+_FLAGGER: dict[str, Any] = {
+    **{name: {"type": "str"} for name in ("namespace", "tester_namespace", "gateway_address")},
+    **{f"metrics_{name}": {"type": "str"} for name in ("url", "namespace", "environment", "tenant")},
+    **{name: {"type": "bool"} for name in ("tester_isolated", "metrics_login", "gateway_measured", "gateway_cookies", "at_once")},
+    "kubeconfig": {"type": "path"},
 }
 
 OPTIONS: dict[str, Any] = {
@@ -31,6 +39,7 @@ OPTIONS: dict[str, Any] = {
     "delivered": {"type": "list", "elements": "str", "default": []},
     "services": {"type": "dict", "default": {}},
     "charts": {"type": "list", "elements": "dict", "default": []},
+    "flagger": {"type": "dict", "options": _FLAGGER},
     "encrypted": {"type": "list", "elements": "str", "default": [], "no_log": True},
 }
 

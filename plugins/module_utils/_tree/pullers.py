@@ -35,12 +35,16 @@ FIRST = (
     "Service",
     "ServiceAccount",
 )
-THEN = ("CronJob", "Deployment", "HTTPRoute", "HorizontalPodAutoscaler", "PersistentVolumeClaim", "PodDisruptionBudget", "Route")
+THEN = ("Canary", "CronJob", "Deployment", "HTTPRoute", "HorizontalPodAutoscaler", "MetricTemplate", "PersistentVolumeClaim", "PodDisruptionBudget", "Route")
 """Kinds that wait until all Jobs have ended. Claims are among them, because many volumes are only created when a pod asks for them."""
 
 # Flux deletes what left the tree before the new pods are ready. The old ones still need their configuration if they move to another node.
 _KEPT_KINDS = DATA_KINDS | {"ConfigMap"}
 KEPT_BY_FLUX = {"kustomize.toolkit.fluxcd.io/prune": "disabled"}
+_OF_FLAGGER = [
+    {"group": group, "kind": kind, "managedFieldsManagers": ["flagger"]} for group, kind in (("", "Service"), ("gateway.networking.k8s.io", "HTTPRoute"))
+]
+"""Flagger keeps Flux away from the objects that it takes over, but not Argo CD."""
 _WITHOUT = {
     "rollout.strategy": "it replaces the pods by rolling, and nothing judges the new version or takes it away",
     "smoke": "users get a new version untested",
@@ -61,6 +65,7 @@ class Puller:
     revision: str = "HEAD"
     source: str = "flux-system"
     project: str = "default"
+    rollouts: str = ""
     install: bool = False
     login_files: Mapping[str, str] = field(default_factory=dict)
 
@@ -114,6 +119,7 @@ def argocd(puller: Puller) -> list[dict[str, Any]]:
     """Return the objects of argocd.yaml."""
     if not puller.repository:
         raise InvalidInput("Argo CD needs the address of the repository: add -e repository=<URL>, or set slipway_tree.repository in the inventory")
+    respect = ["RespectIgnoreDifferences=true"] if puller.rollouts else []
     return [
         {
             "apiVersion": "argoproj.io/v1alpha1",
@@ -123,7 +129,8 @@ def argocd(puller: Puller) -> list[dict[str, Any]]:
                 "project": puller.project,
                 "source": {"repoURL": puller.repository, "targetRevision": puller.revision, "path": puller.folder},
                 "destination": {"server": "https://kubernetes.default.svc", "namespace": puller.target},
-                "syncPolicy": {"automated": {"prune": True, "selfHeal": True}, "syncOptions": ["ServerSideApply=true", "PruneLast=true"]},
+                "syncPolicy": {"automated": {"prune": True, "selfHeal": True}, "syncOptions": ["ServerSideApply=true", "PruneLast=true", *respect]},
+                **({"ignoreDifferences": _OF_FLAGGER} if puller.rollouts else {}),
             },
         }
     ]

@@ -15,6 +15,9 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Finding, Verdict, attention
+from ansible_collections.slipway.platform.plugins.module_utils._flagger import handover
+from ansible_collections.slipway.platform.plugins.module_utils._flagger.objects import carry
+from ansible_collections.slipway.platform.plugins.module_utils._flagger.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
@@ -72,13 +75,16 @@ def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, 
     puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
     release = ApplySet(params["namespace"], params["namespace"])
     manifests = [*map(release.member, flatten(params["definitions"])), *flatten(params["others"], "others")]
+    place, services = Place.of(params.get("flagger")), params.get("services") or {}
+    manifests, services, lost = carry(manifests, services, place) if puller.rollouts else (manifests, services, [])
     files = arrange.arrange(puller.annotate(manifests))
     pulling, warnings = _for_controller(puller, manifests, params)
-    warnings += puller.lost_guards(params.get("services") or {})
+    warnings += lost + puller.lost_guards(services)
     files |= secrets.listing(manifests, params["namespace"], params["delivered"])
     files |= pulling
     wanted = {f"{environment}/{name}": text for name, text in files.items()}
     found = folder.changes(root, environment, {path: folder.signed(path, text) for path, text in wanted.items()})
+    warnings += handover.before_commit(place, params["namespace"], manifests, {each.path: bool(each.after) for each in found}, check_mode, progress)
     if not check_mode:
         folder.apply(root, found)
     message = _message(environment, found, _versions(manifests))

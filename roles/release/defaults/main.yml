@@ -25,6 +25,7 @@ release_pull_secret_file: ""
 release_tree: {}
 release_tree_objects: []
 release_tree_charts: []
+release_flagger: {}
 release_definitions: []
 release_store: {}
 release_scope: {}

@@ -153,6 +153,11 @@ argument_specs:
         elements: dict
         default: []
         version_added: 0.1.0
+      release_flagger:
+        description: Surroundings of Flagger for O(release_tree), as in O(slipway.platform.manifest_tree#module:flagger).
+        type: dict
+        default: {}
+        version_added: 0.1.0
       release_definitions:
         description: Manifests of a release that runs, to write into O(release_tree). Then nothing is rendered.
         type: list

@@ -27,5 +27,6 @@
     charts: "{{ release_tree_charts }}"
     delivered: "{{ release_secrets | map(attribute='secret') | unique | list }}"
     services: "{{ __release_described.services }}"
+    flagger: "{{ release_flagger | combine({'at_once': release_rollout == 'full'}) }}"
     encrypted: "{{ __release_outputs | select('ansible.builtin.vault_encrypted') | list }}"
   register: __release
