@@ -43,16 +43,19 @@ def local(world, tmp_path_factory):
         yield given
     finally:
         world.succeed(*TAGS)
-        for name in (OWN, GENERATED):
+        for name in (OWN, GENERATED):  # runs never delete a secret from the store
             world.client.delete(store.SECRET, "slipway-secrets", name)
 
 
 @pytest.fixture(scope="module")
 def on(server, local):
-    token = server.token(PATH)
+    """The release signs its statements with a key in Transit."""
+    server.post("sys/mounts/transit", type="transit")
+    server.post("transit/keys/slipway-prod", type="ecdsa-p256")
+    token, signer = server.token(PATH, vault.TO_RUN + vault.TO_SIGN), {"name": "neighbours", "transit_key": "slipway-prod", "vault": "{{ secrets_vault }}"}
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("VAULT_TOKEN", token)
-        yield local | {"secrets_provider": "vault", "secrets_vault": server.settings(path=PATH)}
+        yield local | {"secrets_provider": "vault", "secrets_vault": server.settings(path=PATH), "promotion_signer": signer}
 
 
 def delivered(world):

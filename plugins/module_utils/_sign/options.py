@@ -29,6 +29,7 @@ SIGNER: dict[str, Any] = {
         *([key, password] for key in ("kms_key", "transit_key") for password in ("password_file", "password_variable")),
     ],
     "required_one_of": [["key_file", "kms_key", "transit_key"]],
+    "required_together": [["transit_key", "vault"]],
     "options": {
         "name": {"type": "str"},
         "key_file": {"type": "path", "no_log": False},

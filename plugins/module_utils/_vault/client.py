@@ -14,6 +14,7 @@ import os
 import shlex
 import ssl
 import sys
+import threading
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -59,15 +60,17 @@ class Vault:
         self.name = f"Vault at {settings.address}" + (f" (namespace {settings.namespace})" if settings.namespace else "")
         self._token = self._source = ""
         self._hidden: set[str] = set()
+        self._turn = threading.Lock()  # images are signed in threads, which share the login
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None, needs: str = "") -> Answer:
         """Return a success, or an answer with the status 400 or 404, which only the caller can judge. ``needs``: the policy that it takes."""
         _fence.RUN.check(writes=method != "GET")
-        self._token = self._token or self._kept_token() or self._log_in()
-        answer = self._send(method, path, body, self._token)
-        if answer.status == 403:  # the token may have expired, and a login or an agent's file may give a new one
-            refused, self._token = self._token, self._log_in_again(answer)
-            answer = answer if self._token == refused else self._send(method, path, body, self._token)
+        with self._turn:
+            self._token = self._token or self._kept_token() or self._log_in()
+            answer = self._send(method, path, body, self._token)
+            if answer.status == 403:  # the token may have expired, and a login or an agent's file may give a new one
+                refused, self._token = self._token, self._log_in_again(answer)
+                answer = answer if self._token == refused else self._send(method, path, body, self._token)
         if answer.status == 403:
             raise self._denial(answer, needs or f"{_NEEDS[method]} on {path}")
         if answer.status not in (200, 204, 400, 404):

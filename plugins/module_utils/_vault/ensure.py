@@ -83,18 +83,18 @@ def ensure(request: Request, folder: Folder, client: Client | None, formers: Cal
     existing = {each.name: "" for each in request.secrets if read(each.name).version} | {name: id_ for name, id_ in ids.items() if id_}
     request, warnings = joined(request, existing | {name: each.id or ids.get(name, "") for name, each in old.items()})
     steps = [Step(folder, each, read(each.name), old.get(each.name, Former())) for each in (*request.secrets, *_unasked(request, old))]
-    mirrored = [step for step in steps if step.wanted in request.secrets or step.old.in_cluster]
-    bindings = [each for name, each in sorted(state.store.items()) if each.type.startswith(BINDING) and name not in {step.name for step in steps}]
-    steps += [_binding(folder, each, read(each.name), each.name in ids) for each in bindings]
+    mirrored = [step for number, step in enumerate(steps) if number < len(request.secrets) or step.old.in_cluster]
+    others = sorted(state.store.keys() - {step.name for step in steps})
+    steps += [_binding(folder, state.store[name], read(name), name in ids) for name in others if state.store[name].type.startswith(BINDING)]
     taken = former.operators_copies(client, request.deliveries, state) if client else {}
 
     def deliver(now: Mapping[str, Secret], only_plan: bool) -> Result:
         secrets = tuple(step.mirror(now.get(step.name, step.seen)) for step in mirrored)
         return carry_out(replace(request, secrets=secrets), replace(state, copies={**state.copies, **taken}), client, only_plan)
 
-    due, result, written = [step for step in steps if step.is_due], deliver({}, True), {}
+    due, result, written = [step for step in steps if step.is_due], deliver({}, True), dict[str, Secret]()
     if client and not dry_run:
-        folder.note({step.name: id_ for step in steps if (id_ := step.wanted.labels.get(ID, "")) or step in due})
+        folder.note({step.name: "" for step in due} | {step.name: step.wanted.labels[ID] for step in steps if ID in step.wanted.labels})
         written = {step.name: folder.update(step.name, step.seen, step.for_vault) for step in due}
         former.let_go(client, taken)
         result = deliver(written, False)

@@ -11,6 +11,7 @@ import json
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, Conflict, InvalidInput
@@ -34,7 +35,7 @@ class Secret:
     data: Mapping[str, Any] = field(default_factory=dict, repr=False)
     gone: str = ""
 
-    @property
+    @cached_property
     def entries(self) -> dict[str, str]:
         """Vault's web page also stores numbers and objects."""
         return {key: value if isinstance(value, str) else json.dumps(value) for key, value in self.data.items() if value is not None}

@@ -27,7 +27,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[vault.Server]:
 def shop(server: vault.Server, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Shop]:
     for name in [name for name in os.environ if name.startswith(("VAULT_", "BAO_", "ACTIONS_"))]:
         monkeypatch.delenv(name)
-    path = f"slipway/{uuid.uuid4().hex[:8]}"
+    path = f"slipway/v{uuid.uuid4().hex[:8]}"
     monkeypatch.setattr(Path, "home", lambda: tmp_path)
     monkeypatch.setenv("VAULT_TOKEN", server.token(path))
     with kube_api.running() as api:

@@ -18,6 +18,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._sign import opti
 from ansible_collections.slipway.platform.plugins.module_utils._sign.dsse import Trust
 from cryptography.hazmat.primitives.asymmetric.utils import decode_dss_signature
 from support import pki, tls, vault, web
+from support.actions import run
+from support.registry import FakeRegistry, serve
+from support.signing import connect, push
 from support.vault_shop import Shop
 
 ISSUER = pki.new_key()
@@ -113,6 +116,21 @@ def test_a_key_in_transit_signs_with_the_version_that_was_loaded(shop: Shop, mon
     assert os.environ["VAULT_TOKEN"] not in repr(signer)
     with shop.server.sealed(), pytest.raises(Unreachable, match="sealed"):
         signer.sign(data)
+
+
+def test_images_are_signed_by_a_pipeline_without_a_key(pipeline: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    server, policy = pipeline.server, vault.TO_SIGN.replace("slipway-prod", "slipway-ci")
+    server.post(f"auth/jwt/role/{pipeline.more['login']['role']}", role_type="jwt", token_policies=server.policy(pipeline.path, policy))
+    (pipeline.folder / "ci.pub").write_text(server.post("transit/keys/slipway-ci", type="ecdsa-p256")["data"]["keys"]["1"]["public_key"])
+    monkeypatch.setenv("VAULT_ID_TOKEN", id_token(server.address))
+    with serve(FakeRegistry()) as fake, connect(fake) as registry:
+        for tag in "abcd":
+            push(registry, "shop", tag)
+        images = {"images": [f"{fake.host}/shop:{tag}" for tag in "abcd"], "plain_http": [fake.host]}
+        signed = [run("image_sign", signer={"transit_key": "slipway-ci", "vault": pipeline.settings}, **images) for _ in range(2)]
+        assert [each.get("changed") for each in signed] == [True, False], signed
+        verified = run("image_verify", keys={"ci": str(pipeline.folder / "ci.pub")}, **images)
+    assert not verified.get("failed"), verified
 
 
 @pytest.mark.parametrize("kind", ["aes256-gcm96", "ed25519", "ecdsa-p384"])

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 import random
 import uuid
 from concurrent.futures import ThreadPoolExecutor
@@ -193,6 +194,25 @@ def test_a_purge_needs_its_own_line_and_spares_the_secrets_of_others(shop: Shop,
     monkeypatch.setenv("VAULT_TOKEN", shop.server.token(shop.path, vault.TO_RUN + vault.TO_PURGE))
     assert [shop.runs(state="absent", check_mode=check)["changed"] for check in (True, False, False)] == [True, True, False]
     assert shop.server.secrets(shop.path) == {"theirs": {"value": "stays"}}
+
+
+def test_deleted_secrets_can_be_brought_back(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    shop.runs()
+    monkeypatch.setenv("VAULT_TOKEN", shop.server.root)
+    assert [shop.runs(state="deleted")["changed"] for _ in range(2)] == [True, False]
+    assert "undelete -versions=1" in shop.refusal()
+    shop.server.post(f"secret/undelete/{shop.path}/session", versions=[1])
+    assert not shop.runs()["changed"]
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="the teardown of an embedded cluster needs root")
+def test_only_a_teardown_with_purge_deletes_the_secrets(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    shop.runs()
+    monkeypatch.setenv("VAULT_TOKEN", shop.server.token(shop.path, vault.TO_RUN + vault.TO_PURGE))
+    given = {"secrets_provider": "vault", "secrets_vault": shop.server.settings(), "slipway_backups": {}, "slipway_state_dir": str(shop.folder / "state")}
+    for purge, left in ((False, shop.in_vault), (True, {})):
+        done = ansible_playbook("-i", "local", "teardown.yml", extra=given | {"slipway_environment": shop.path.partition("/")[2], "slipway_purge": purge})
+        assert (done.returncode, shop.in_vault, "stay in Vault" in done.stdout) == (0, left, not purge), done.stdout[-3000:]
 
 
 def test_the_playbook_sets_a_value_without_a_cluster_and_the_role_delivers_it(shop: Shop, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
