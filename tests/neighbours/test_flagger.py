@@ -114,12 +114,9 @@ def team(world, tmp_path_factory):
     charts = _charts(world, folder)
     try:
         with running_flux(world, tmp_path_factory.mktemp("flux")) as flux:
-            team = Team(world, flux, charts, folder)
-            try:
-                yield team
-            finally:
-                _remove_flagger(world)
+            yield Team(world, flux, charts, folder)
     finally:
+        _remove_flagger(world)
         world.succeed("site.yml", "--tags", "charts,image,release")
 
 
