@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
 
@@ -102,4 +103,5 @@ def _over(one: Object) -> bool:
     status = dig(one, "status")
     ended = any(each["type"] in ("Complete", "Failed") and each["status"] == "True" for each in status.get("conditions") or [])
     replaced = one["kind"] == "ReplicaSet" and owner(one)[0] and dig(one, "spec").get("replicas") == 0
+    replaced = replaced or (primaries.is_target(one) and dig(one, "spec").get("replicas") == 0)  # Flagger's copy serves
     return bool(one["metadata"].get("deletionTimestamp") or status.get("phase") in ("Succeeded", "Failed") or (one["kind"] == "Job" and ended) or replaced)

@@ -95,5 +95,7 @@ def warning(autoscalers: Sequence[str], provider: str, profile: str) -> str:
 
 def _needs_metrics(autoscaler: Object) -> bool:
     """Return whether an autoscaler asks for processor time or memory, as it does by default. Other programs serve custom and external metrics."""
-    metrics = autoscaler["spec"].get("metrics")
-    return not metrics or any(metric["type"] in ("Resource", "ContainerResource") for metric in metrics)
+    spec = autoscaler["spec"]
+    if spec.get("minReplicas", 1) == spec.get("maxReplicas"):  # it only keeps a number, as for Flagger's pods
+        return False
+    return not spec.get("metrics") or any(metric["type"] in ("Resource", "ContainerResource") for metric in spec["metrics"])

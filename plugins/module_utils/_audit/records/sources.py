@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._audit.answer imp
 from ansible_collections.slipway.platform.plugins.module_utils._audit.snapshot import Scene
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._gates import policy
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, running
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, primaries, running
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest, Reference
@@ -108,7 +108,8 @@ class Records:
     def services(self) -> list[Service]:
         """The services of the inventory that the cluster has."""
         cluster, scores = self.scene.cluster, self.given["services"]
-        wanted = [one for one in cluster.of("Deployment", self.namespace) if one["metadata"]["name"] in scores]
+        named = {one["metadata"]["name"]: one for one in cluster.of("Deployment", self.namespace)}
+        wanted = primaries.serving((one for name, one in named.items() if name in scores), named.get)
         return [Service(name, scores[name], live) for name, live in sorted(running.services(wanted, cluster.of("Pod", self.namespace)).items())]
 
     def each(self, judge: Callable[[Service], Iterable[Fact]], together: bool = False) -> Iterator[Fact]:
