@@ -46,7 +46,7 @@
         tree: "{{ slipway.tree }}"
         environment: "{{ slipway_environment }}"
         namespace: "{{ slipway_namespace }}"
-        services: "{{ slipway.services | map(attribute='name') }}"
+        services: "{{ (release_result | default({})).services | default({}) | list }}"
       register: __slipway_pulled
       when: slipway.tree | length > 0
 

@@ -138,6 +138,11 @@ def test_a_value_that_the_inventory_encrypts_is_not_written(tmp_path: Path) -> N
     files = [argument for name in ("vault.yml", "services.yml") for argument in ("-e", f"@{tmp_path / name}")]
     done = stage.render(*files, "--vault-password-file", str(tmp_path / "password"), slipway_services=None)
     assert (done.returncode, "TOKEN: the variables of a service are written as plain text" in done.stdout) == (2, True), done.stdout
+    chart = {"name": "mail", "chart": "oci://example.org/mail", "version": "1.0.0", "values": {"relay": "{{ token }}"}}
+    (tmp_path / "services.yml").write_text(json.dumps({"slipway_charts": [chart]}))
+    tree = {"path": str(stage.clone), "controller": "flux", "charts": True}
+    done = stage.render(*files, "--vault-password-file", str(tmp_path / "password"), slipway_tree=tree)
+    assert (done.returncode, "the chart mail has one in values.relay" in done.stdout) == (2, True), done.stdout
     assert [path.name for path in stage.clone.iterdir()] == [".git"]
 
 

@@ -156,7 +156,8 @@ class Scene:
             return set(), set()
         if clone.knows(pulled.fetched):
             differing = clone.between(pulled.fetched)
-            return (set(), differing) if clone.is_behind(pulled.fetched) else (differing, set())
+            ahead = differing & clone.since(pulled.fetched)
+            return ahead, differing - ahead
         last = clone.last(".")
         # A shallow clone lacks older commits, too.
         return ({each.name for each in self.folder.iterdir()}, set()) if last and last.time > pulled.fetched_at else (self._unpushed, {""})

@@ -40,11 +40,11 @@ def check(charts: Sequence[Chart], encrypted: Sequence[str]) -> list[str]:
     refused, warnings = [], []
     for chart in charts:
         for path, text in credentials.texts({key: chart.get(key) for key in ("chart", "repository", "values")}, ()):
-            place, named = f"the chart {chart['name']} has one in {'.'.join(path)}", credentials.named(path[-1], text)
+            named = credentials.named(path[-1], text) and "existing" not in path[-1].lower()
             login = path[0] != "values" and credentials.without_login(text) != text
             if login or text in encrypted or credentials.shape(text) or (named and not path[-1].lower().endswith("secret")):
-                refused.append(place)
-            elif named and "existing" not in path[-1].lower():
+                refused.append(f"the chart {chart['name']} has one in {'.'.join(path)}")
+            elif named:
                 warnings.append(f"the chart {chart['name']} may have a credential in {'.'.join(path)}, which is written to the repository; if so, {_ADVICE}")
     if refused:
         raise InvalidInput(f"a repository must hold no credential, but {'; '.join(refused)}: {_ADVICE}")

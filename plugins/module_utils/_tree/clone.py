@@ -39,7 +39,7 @@ class Clone:
         return self._differing("HEAD") | _parts(self._git("ls-files", "--others", "--exclude-standard", "-z", "."))
 
     def unpushed(self) -> set[str]:
-        return self._differing("@{upstream}...HEAD")
+        return self.since("@{upstream}")
 
     def knows(self, commit: str) -> bool:
         return bool(_COMMIT.fullmatch(commit)) and self._git("cat-file", "-e", f"{commit}^{{commit}}") is not None
@@ -48,8 +48,9 @@ class Clone:
         """Return the parts that differ between two commits that the clone knows."""
         return self._differing(commit, other)
 
-    def is_behind(self, commit: str) -> bool:
-        return self._git("merge-base", "--is-ancestor", "HEAD", commit) is not None
+    def since(self, commit: str) -> set[str]:
+        """Return the parts that the clone has changed since it parted from a commit."""
+        return self._differing(f"{commit}...HEAD")
 
     def text(self, path: str, commit: str = "HEAD") -> str:
         return self._git("show", f"{commit}:./{path}") or ""

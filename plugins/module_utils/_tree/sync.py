@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._tree.pullers imp
 REPOSITORY = Kind("source.toolkit.fluxcd.io", "v1", "GitRepository", "gitrepositories", True)
 _SECRET = BUILT_IN["", "v1", "Secret"]
 _FLUX = "kustomize-controller"
+_UNINSTALL_SECONDS = 300
 _HANDED_OVER = {*FIRST, *THEN} - {"Namespace", "ExternalSecret", "SecretStore"}  # roles go on to apply these
 
 
@@ -76,6 +77,10 @@ def leave(client: Client, puller: Puller, check: bool) -> Result:
         client.merge(KUSTOMIZATION, puller.flux_namespace, each["metadata"]["name"], {"spec": {"suspend": True}})
     for kind, each in [] if check else doomed:
         client.delete(kind, each["metadata"]["namespace"], each["metadata"]["name"])
+    # Flux needs a release's namespace to uninstall it. Without a working Flux, the removal of the namespace names what is left.
+    end = client.clock() + _UNINSTALL_SECONDS
+    while not check and client.find(HELM_RELEASE, None, selector, optional=True) and client.clock() < end:
+        client.sleep(2)
     return Result([_title(each) for _, each in doomed], list(_hand_over(client, puller.target, _FLUX, MANAGER, check)))
 
 

@@ -111,10 +111,15 @@ def test_a_controller_that_pulls_is_paused_first_and_resumed_last(cluster: Clust
     with pytest.raises(InvalidInput, match="Kustomization flux-system/slipway-dev does not exist"):
         cluster.sleep()
     cluster.put(puller["api_version"], "Kustomization", "flux-system", "slipway-dev", {}, path="./dev")
+    for name, tree in (("slipway-dev.web", "slipway-dev"), ("slipway-stage.web", "slipway-stage")):
+        cluster.put(puller["api_version"], "Kustomization", "flux-system", name, {"slipway.platform/tree": tree}, path="./web")
+    cluster.events.clear()
+    own = ["slipway-dev", "slipway-dev.web"]
     cluster.sleep()
-    assert (cluster.events[0], cluster.levels["slipway-dev"]) == ("slipway-dev", 0)
+    assert (cluster.events[:2], [cluster.levels[name] for name in own]) == (own, [0, 0])
     cluster.wake()
-    assert (cluster.events[-1], cluster.levels["slipway-dev"]) == ("slipway-dev", 1)
+    assert (cluster.events[-2:], [cluster.levels[name] for name in own]) == (own, [1, 1])
+    assert "slipway-stage.web" not in cluster.events
 
 
 def test_an_environment_wakes_that_an_earlier_release_put_to_sleep(cluster: Cluster) -> None:

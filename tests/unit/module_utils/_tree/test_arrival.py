@@ -105,3 +105,13 @@ def test_without_a_clone_the_last_run_says_what_should_run(stage: Stage) -> None
     assert (stage.told(1, flux=False), stage.told()) == (" v1 good: ", " v1 good: ")
     assert stage.told(2).startswith(" v1 not yet: the cluster does not run")
     assert stage.told(flux=False).startswith(" v1 unknown")
+
+
+def test_own_commits_do_not_hide_that_others_have_pushed(stage: Stage) -> None:
+    stage.write(2)
+    stage.fetched = stage.applied = stage.push()
+    stage.runs = 2
+    stage.git("reset", "--hard", "HEAD~")
+    (stage.clone / "README.md").write_text("config")
+    stage.commit()
+    assert stage.told(2) == "v1 v2 good: the cluster has a commit that this clone lacks: git pull"
