@@ -107,9 +107,9 @@ def ensure(request: Request, folder: Folder, client: Client | None, formers: Cal
     )
 
 
-def _binding(folder: Folder, binding: Stored, seen: Secret, ours: bool) -> Step:
+def _binding(folder: Folder, binding: Stored, seen: Secret, indexed: bool) -> Step:
     """A password must change together with its server, so the cluster decides it, and Vault follows."""
-    if seen.version and not ours:
+    if seen.version and not indexed and _VERSION not in seen.entries:
         raise Conflict(f"{folder.title(binding.name)} in Vault is not Slipway's, and a login would replace it: write another {folder.settings.where}.path")
     return Step(folder, Wanted(binding.name, {**binding.data, _VERSION: binding.version}), seen, Former())
 
