@@ -64,6 +64,10 @@ options:
         type: list
         elements: str
         choices: [bodyLimit, timeoutSeconds]
+  earlier_namespace:
+    description: Namespace of the environment's own gateway. If that is still there, the module warns.
+    type: str
+    default: ""
   routes:
     description: Addresses that the gateway must serve.
     type: list

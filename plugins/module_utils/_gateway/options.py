@@ -21,6 +21,7 @@ GATEWAY: dict[str, Any] = {
 OPTIONS: dict[str, Any] = {
     "kubeconfig": {"type": "path", "required": True},
     "gateway": {"type": "dict", "required": True, "options": GATEWAY},
+    "earlier_namespace": {"type": "str", "default": ""},
     "routes": {
         "type": "list",
         "elements": "dict",

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, NoReturn
@@ -13,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import De
 from ansible_collections.slipway.platform.plugins.module_utils._gateway import listeners, pods
 from ansible_collections.slipway.platform.plugins.module_utils._gateway.wanted import SETTING, Wanted, mistakes
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import ready
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
@@ -46,7 +48,9 @@ def gateway_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
             [f"{wanted} was not checked, because there is no cluster yet"],
         )
     else:
-        done = read(Client(connect(kubeconfig)), wanted, params["routes"])
+        client = Client(connect(kubeconfig))
+        done = read(client, wanted, params["routes"])
+        done.warnings.extend(_left_behind(client, wanted, params["earlier_namespace"]))
     return Result(done.found | {"ca_file": params["gateway"]["ca_file"] or "", "ignore": params["gateway"]["ignore"] or []}, done.warnings)
 
 
@@ -75,6 +79,13 @@ def read(client: Client, wanted: Wanted, routes: Sequence[Route]) -> Result:
         _refuse(wanted, obstacles)
     sections = {route["host"]: found.name for route in routes if (found := listeners.serving(chosen, route["host"]))}
     return Result(_described(wanted, gateway, controller, chosen, senders, features) | {"sections": sections}, warnings)
+
+
+def _left_behind(client: Client, wanted: Wanted, namespace: str) -> Iterator[str]:
+    with suppress(Denied):  # then this user did not create it either
+        live = client.get(_GATEWAY, namespace, "gateway") if namespace and (namespace, "gateway") != (wanted.namespace, wanted.name) else None
+        if live and (live["metadata"].get("labels") or {}).get(PART_OF) == ApplySet("gateway", namespace).id:
+            yield f"Slipway's own gateway still runs in the namespace {namespace}; remove it when no rollback needs it any more (docs/your-own-gateway.md)"
 
 
 def _refuse(wanted: Wanted, obstacles: Sequence[str]) -> NoReturn:

@@ -3,5 +3,6 @@
   slipway.platform.gateway_info:
     kubeconfig: "{{ ingress_kubeconfig }}"
     gateway: "{{ ingress_gateway }}"
+    earlier_namespace: "{{ ingress_namespace }}"
     routes: "{{ ingress_addresses or __ingress_addresses }}"
   register: __ingress_existing

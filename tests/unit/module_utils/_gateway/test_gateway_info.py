@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.tear
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._gateway import listeners
 from ansible_collections.slipway.platform.plugins.module_utils._gateway.wanted import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._score.service_info import gather
 from support import kube_api
 from support.actions import run
@@ -175,6 +176,15 @@ def test_an_empty_list_of_features_is_unknown_until_the_inventory_names_them(clu
     assert (silent["found"]["features"], told["found"]["features"]) == ([], sorted(OF_ENVOY))
     assert "are unknown" in silent["warnings"][0]
     assert not told.get("warnings")
+
+
+def test_slipways_earlier_gateway_is_named(cluster: Cluster) -> None:
+    cluster.install()
+    cluster.pod()
+    for labels, warnings in (({}, 0), ({PART_OF: ApplySet("gateway", "ingress").id}, 1)):
+        metadata = {"name": "gateway", "namespace": "ingress", "labels": labels}
+        cluster.api.put(f"/apis/{API}/namespaces/ingress/gateways/gateway", gateway_with(WEB) | {"metadata": metadata})
+        assert len(run("gateway_info", kubeconfig=cluster.kubeconfig, gateway=NAMED, earlier_namespace="ingress").get("warnings", ())) == warnings
 
 
 def test_each_host_gets_the_listener_that_its_requests_reach() -> None:
