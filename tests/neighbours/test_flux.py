@@ -137,7 +137,7 @@ def test_a_failed_migration_holds_back_its_own_service_and_no_other(world, flux,
     flux.push()
     flux.arrived()
     until(lambda: "Ahoy" in answer(world, "hello"), "the new greeting")
-    [job] = world.find("batch/v1", "Job", "hello", "app.kubernetes.io/name=hello")
+    [job] = world.find("batch/v1", "Job", "hello", "kustomize.toolkit.fluxcd.io/name=slipway-neighbours.hello.first")
     replica_sets = world.find("apps/v1", "ReplicaSet", "hello", "app.kubernetes.io/name=hello")
     assert job["status"]["completionTime"] <= max(each["metadata"]["creationTimestamp"] for each in replica_sets)
 
