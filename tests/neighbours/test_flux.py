@@ -15,6 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents im
 from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Descriptor
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._sign import cosign
+from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from neighbours.flux import LOGIN, NAMESPACE, running_flux, until
@@ -152,8 +154,8 @@ def test_services_go_and_come_by_commits_alone(world, flux):
     until(lambda: answer(world, "herald"), "an answer of herald")
 
 
-def candidate(world, label: str) -> str:
-    """Push hello with another label, which makes another image without a build. Return its digest."""
+def candidate(world, label: str, signer: KeyFile) -> str:
+    """Push hello with another label, which makes another image without a build, and sign it for admission. Return its digest."""
     result, digest = world.result("registry"), world.result("image")["images"]["hello"]["digest"]
     with Registry.connect(result["host"], world.state / "tls/ca.crt", world.state / "registry/auth.json") as registry:
         manifest = registry.manifest("hello", digest).json
@@ -163,6 +165,7 @@ def candidate(world, label: str) -> str:
         registry.upload_blob("hello", Digest.of(blob), blob)
         body = json.dumps(manifest | {"config": manifest["config"] | {"digest": str(Digest.of(blob)), "size": len(blob)}}).encode()
         registry.put_manifest("hello", label, body, "application/vnd.oci.image.manifest.v1+json")
+        cosign.sign(registry, "hello", registry.manifest("hello", label).descriptor, signer)
     return str(Digest.of(body))
 
 
@@ -175,7 +178,7 @@ def test_a_promotion_is_a_commit_that_arrives_and_a_revert_goes_back(world, flux
     settings = flux.settings() | {"promotion_policy": str(tmp_path / "policy.yml"), "promotion_signer": {"name": "ci", "key_file": str(tmp_path / "ci.key")}}
     old, built = template(world, "hello"), world.result("image")["images"]["hello"]["tag"]
     version = f"v1.0.{int(flux.git('log', '-1', '--format=%ct'))}"  # the registry outlasts this test, and a version is given once
-    digest = candidate(world, f"{version}-rc.1")
+    digest = candidate(world, f"{version}-rc.1", KeyFile("ci", signer))
 
     def status(*arguments):
         return " ".join(world.run("playbooks/status.yml", *arguments, **settings).stdout.split())
