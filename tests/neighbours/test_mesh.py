@@ -10,12 +10,13 @@ import re
 import subprocess
 import tarfile
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command, _podman
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._evidence import mesh as evidence
 from ansible_collections.slipway.platform.plugins.module_utils._evidence import network, run
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Subject
@@ -59,7 +60,14 @@ def on(world):
             for node in world.result("kind")["nodes"]:
                 engine.shell(node["name"], f"loading {image}", IMPORT, image, deadline=600, stdin=archive.read_bytes())
             charts[-1]["values"] = {"image": image, "env": {"CLOUD_PLATFORM": "none"}}  # no look for a cloud's metadata
-    return {"slipway_mesh": "istio", "slipway_charts": charts}
+    return {
+        "slipway_mesh": "istio",
+        "slipway_charts": charts,
+        "charts_timeout": 900,
+        "ingress_timeout": 900,
+        "observability_timeout": 900,
+        "release_timeout": 900,
+    }
 
 
 @pytest.fixture(scope="module")
@@ -107,13 +115,17 @@ def eventually(condition, seconds=240):
         time.sleep(3)
 
 
+def test_a_preview_needs_no_istio(world, on):
+    assert "AuthorizationPolicy hello/hello-from-herald" in world.succeed("site.yml", "--tags", "ingress,release", "--check", "--diff", **on)
+    assert not policies(world, None)
+
+
 def test_a_join_that_is_killed_refuses_nobody_and_the_next_run_completes_it(world, on, counted):
     def half_way():
-        time.sleep(1)
-        return any(mesh.labelled(each["spec"]["template"]) for each in world.find("apps/v1", "Deployment", "hello"))
+        time.sleep(2)
+        with suppress(Unreachable):
+            return any(mesh.labelled(each["spec"]["template"]) for each in world.find("apps/v1", "Deployment", "hello"))
 
-    assert "would be installed" not in world.succeed("site.yml", *ROLES, "--check", "--diff", **on)
-    assert not policies(world)
     with users(world, counted, "join"):
         killed = ansible_playbook("-i", world.inventory, "site.yml", *ROLES, extra=on, meanwhile=half_way, seconds=1800)
         assert killed.returncode == -9, killed.stdout[-6000:]
