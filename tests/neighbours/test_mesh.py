@@ -187,7 +187,7 @@ def test_a_canary_a_migration_and_a_scheduled_job_work_in_the_mesh(world, on, co
     clerk = {"apiVersion": "score.dev/v1b1", "metadata": {"name": "clerk", "slipway": own}, "containers": {"clerk": program}}
     (tmp_path / "score.yaml").write_text(yaml.safe_dump(clerk | {"resources": {"hello": {"type": "service", "params": {"port": "http"}}}}))
     canary = {"rollout": {"strategy": "canary", "weights": [50], "seconds": 20, "requests": 50, "sticky": False}, "resources": {"requests": {"cpu": "26m"}}}
-    services = [SERVICES[0], SERVICES[1] | canary, {"source": str(tmp_path), "replicas": 1}]
+    services = [SERVICES[0], SERVICES[1] | canary, {"name": "clerk", "source": str(tmp_path), "replicas": 1}]
     with users(world, counted, "canary"):
         world.succeed("site.yml", "--tags", "release", slipway_services=services, **on)
     assert mesh.is_closed(policies(world))

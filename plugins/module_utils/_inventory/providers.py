@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.slipway.platform.plugins.module_utils._environment.mesh import MESHES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
 
 Choices = Mapping[str, tuple[str, ...]]
@@ -18,6 +19,7 @@ CHOICES: Choices = {
     "observability_provider": OBSERVERS,
     "ingress_issuer": ("local_ca", "acme"),
     "eks_nodes": ("auto", "managed"),
+    "slipway_mesh": MESHES,
 }
 """The variables on which the effect of others depends."""
 

@@ -157,6 +157,7 @@ def test_each_setting_that_another_provider_ignores_is_a_warning(tmp_path: Path)
     others = {"cluster_provider": ["kind", "eks", "existing"], "observability_profile": ["off"], "ingress_issuer": ["local_ca"], "eks_nodes": ["auto"]}
     others |= {"registry_provider": ["local", "ecr"], "postgres_provider": ["local", "rds"], "secrets_provider": ["local"]}
     others |= {"ingress_provider": ["local", "openshift"], "observability_provider": ["local", "aws", "existing"]}
+    others |= {"slipway_mesh": ["none"]}
     for name in CATALOGUE.names:
         for choices in providers.needs(name):
             variables = inventory(name) | {key: next(each for each in others[key] if each not in values) for key, values in choices.items()}
