@@ -20,6 +20,7 @@ action_groups:
     - eks_kubeconfig
     - eks_nodegroup
     - eks_pod_identity_association
+    - external_dns_records
     - gateway_load_balancer_info
     - iam_principal_info
     - iam_role
@@ -46,6 +47,7 @@ action_groups:
     - cluster_access
     - cost_info
     - evidence
+    - external_dns_info
     - flux_sync
     - gateway_info
     - gateway_load_balancer_info

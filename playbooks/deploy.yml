@@ -80,6 +80,10 @@
       ansible.builtin.import_tasks: tasks/save.yml
       tags: always
 
+    - name: Wait for the DNS records
+      ansible.builtin.import_tasks: tasks/published.yml
+      tags: release
+
     - name: Show the summary
       slipway.platform.summary:
         environment: "{{ slipway_environment }}"

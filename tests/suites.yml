@@ -134,6 +134,7 @@ suites:
   unit-release:
     slow:
       - benchmarks/load
+      - tests/unit/module_utils/_dns
       - tests/unit/module_utils/_door
       - tests/unit/module_utils/_dumps
       - tests/unit/module_utils/_evidence
@@ -158,7 +159,7 @@ suites:
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
     packages:
-      [_charts, _door, _dumps, _evidence, _flagger, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree,
+      [_charts, _dns, _door, _dumps, _evidence, _flagger, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree,
        _unused, _vault]
     roles: [ingress, postgres, registry, secrets]
     paths: [slipway, tests/golden, tests/support]

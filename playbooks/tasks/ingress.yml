@@ -17,6 +17,7 @@
     ingress_addresses: "{{ slipway.gateway.addresses }}"
     ingress_routes: "{{ slipway.route_limits }}"
     ingress_records: "{{ __slipway_records | default('add') }}"
+    ingress_dns_context: "{{ slipway.dns.context }}"
     ingress_tls_dir: "{{ slipway_state_dir }}/tls"
     ingress_registry: "{{ slipway.registry }}"
     ingress_route_namespaces: "{{ slipway.route_namespaces }}"
@@ -26,4 +27,14 @@
     ingress_cidrs: "{{ [slipway.cluster.vpc.cidr] if slipway.cluster.vpc is defined else [] }}"
     ingress_tags: "{{ slipway.tags }}"
     ingress_tags_allowed: "{{ slipway.cluster.user_tags | default(false) }}"
+  tags: ingress
+
+# If the chart fails next, a run without the option must know what to undo.
+- name: Save the owner of the DNS records
+  ansible.builtin.include_tasks:
+    file: end.yml
+    apply: {tags: ingress}
+  vars:
+    slipway_results: [ingress_result]
+  when: (ingress_result | default({})).dns is defined
   tags: ingress

@@ -15,6 +15,9 @@
 - name: Save the result of the role
   ansible.builtin.import_tasks: end.yml
 
+- name: Wait for the DNS records
+  ansible.builtin.import_tasks: published.yml
+
 # A service that can't be verified counts as failed. The promotion is recorded nevertheless, since the service runs.
 - name: Verify the services
   slipway.platform.evidence:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import gzip
+import json
 import re
 import shutil
 from collections.abc import Iterator
@@ -13,6 +14,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import Record
+from ansible_collections.slipway.platform.plugins.module_utils._dns.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
@@ -148,3 +151,22 @@ def test_a_cluster_goes_with_the_last_who_use_it(dev: Environment) -> None:
     assert dev.teardown(confirm=dev.called).returncode == 0
     assert dev.left() == {}
     assert dev.aws.client("ecr").describe_repositories()["repositories"], "the registry is of several"
+
+
+def test_the_records_and_the_role_of_external_dns_go_too(tmp_path: Path) -> None:
+    on = {"ingress_dns": {"provider": "external-dns"}}
+    with aws.running(account_id=ACCOUNTS["prod"]) as simulated, environment(simulated, tmp_path) as prod:
+        prod.kube.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
+        prod.make(**on)
+        assert f"slipway-{prod.called}-external-dns" in prod.left()["role"]
+        # As external-dns writes them, also for a route that somebody has added by hand.
+        result = json.loads((prod.state_dir / "results/ingress_result.json").read_text())["ingress_result"]
+        registry, names = Registry(**result["dns"]["registry"]), ("hello.example.com", "theirs.example.com")
+        records = [Record(name, "A", alias=result["address"]) for name in names]
+        records += [Record(registry.mark_of_alias(name, "A"), "TXT", values=(registry.text,)) for name in names]
+        changes = [{"Action": "CREATE", "ResourceRecordSet": each.set()} for each in records]
+        simulated.client("route53").change_resource_record_sets(HostedZoneId=prod.zone, ChangeBatch={"Changes": changes})
+        shutil.rmtree(prod.state_dir)
+        done = prod.teardown(confirm=prod.called, **on)
+        assert done.returncode == 0, done.stdout
+        assert prod.left() == {}

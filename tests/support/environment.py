@@ -121,10 +121,10 @@ class Environment:
         }
         return {kind: names for kind, names in found.items() if names}
 
-    def make(self) -> None:
+    def make(self, **extra: Any) -> None:
         """With the permissions of the pipeline's role."""
         self.aws.simulator.permissions = permissions = role.permissions(CHECKOUT, refuses=False)
-        done = self.run(MAKE)
+        done = self.run(MAKE, **extra)
         self.aws.simulator.permissions = None
         assert (done.returncode, permissions.missing) == (0, []), done.stdout + done.stderr
         self.aws.log.clear()

@@ -2,6 +2,7 @@
 - name: Remove the gateway
   ansible.builtin.include_role:
     name: slipway.platform.ingress
+    tasks_from: "{{ __teardown_part | default('main') }}"
   vars:
     ingress_state: absent
     ingress_kubeconfig: "{{ __teardown_kubeconfig if __teardown.reached else '' }}"
@@ -9,3 +10,5 @@
     ingress_hostnames: "{{ slipway.hosts }}"
     ingress_tags: "{{ slipway.tags }}"
     ingress_balancers: "{{ __teardown_looks.results | map(attribute='addresses') | flatten }}"
+    ingress_route_namespaces: "{{ slipway.route_namespaces }}"
+    ingress_dns_context: "{{ slipway.dns.context }}"

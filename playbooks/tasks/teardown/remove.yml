@@ -94,6 +94,13 @@
     __teardown_all_but_names: "{{ __teardown_looks.results | map(attribute='found') | flatten | map(attribute='kind') | difference(['alias record']) }}"
   when: not __teardown.reached and __teardown.aliases | length > 0
 
+# For a gateway that has stayed, external-dns kept its records until the routes went.
+- name: Remove the records and permissions of external-dns
+  ansible.builtin.include_tasks: ingress.yml
+  vars:
+    __teardown_part: dns/absent
+  when: slipway.dns.used and not (__teardown.reached and ingress_provider == 'aws')
+
 - name: Remove the secrets
   ansible.builtin.include_role:
     name: slipway.platform.secrets

@@ -27,6 +27,8 @@ def _istio(chart: str) -> Chart:
 
 
 CHARTS: Mapping[str, Chart] = {
+    # Each environment has its own instance. The role ingress looks for one of the team, since only its options tell whether it fits.
+    "external-dns": Chart("https://kubernetes-sigs.github.io/external-dns", "external-dns", "1.21.1"),
     "istio-base": _istio("base"),
     "istiod": _istio("istiod"),
     "istio-cni": _istio("cni"),

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._charts import makers
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._environment import flagger, gitops, mesh, velero
+from ansible_collections.slipway.platform.plugins.module_utils._environment import dns, flagger, gitops, mesh, velero
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
@@ -21,7 +21,7 @@ _KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt
 _NAME = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,51}[a-z0-9])?")
 _NAMESPACE = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?")
 
-ASKING: tuple[Callable[[Environment], Mapping[str, Mapping[str, Any]]], ...] = (mesh.charts, flagger.charts, velero.values, gitops.chart)
+ASKING: tuple[Callable[[Environment], Mapping[str, Mapping[str, Any]]], ...] = (dns.chart, mesh.charts, flagger.charts, velero.values, gitops.chart)
 """A function for each option that needs charts of ``makers.CHARTS``. It returns their values by the name of the release; none if the option is off."""
 
 

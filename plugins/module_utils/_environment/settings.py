@@ -84,6 +84,7 @@ class Settings:
     eks_zones: Sequence[str] = ()
     eks_nodes: str = "auto"
     ingress_aws: Mapping[str, Any] = field(default_factory=dict)
+    ingress_dns: Mapping[str, Any] = field(default_factory=dict)
     ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
     ingress_acme: Mapping[str, Any] = field(default_factory=dict)

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     charts,
     checks,
     closing,
+    dns,
     flagger,
     gateway,
     gitops,
@@ -84,6 +85,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     settings = environment.settings
     mistakes = [*checks.mistakes(settings), *checks.taken(environment), *charts.mistakes(environment), *machine.mistakes(settings, run, platform.machine())]
     mistakes += stack.mistakes(environment)
+    mistakes += dns.mistakes(environment, run.roles)
     mistakes += velero.mistakes(environment)
     mistakes += gateway.mistakes(settings)
     mistakes += secrets.mistakes(environment)
@@ -116,6 +118,7 @@ def _services(environment: Environment) -> dict[str, Any]:
         "hosts": environment.hosts,
         "route_limits": list(environment.score.get("route_limits") or ()),
         "route_namespaces": environment.route_namespaces,
+        "dns": dns.view(environment, charts.wanted(environment)),
         "tree": environment.tree,
         "installs_flux": gitops.installs(environment.settings),
         "flagger": flagger.view(environment),

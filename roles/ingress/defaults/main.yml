@@ -9,6 +9,8 @@ ingress_registry: {}
 ingress_route_namespaces: []
 ingress_keep_hostnames: true
 ingress_records: add
+ingress_dns: {}
+ingress_dns_context: {}
 ingress_namespace: ingress
 ingress_http_port: 8080
 ingress_https_port: 8443

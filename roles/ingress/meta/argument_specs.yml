@@ -92,6 +92,58 @@ argument_specs:
           For V(aws), whether to add the DNS records of the host names, to keep all records as they are, or to also replace those that lead elsewhere.
           A rebuild sets it, so that the records move last.
         default: add
+      ingress_dns:
+        type: dict
+        version_added: 0.1.0
+        description: Who manages the DNS records of the host names. For V(external-dns), the playbooks install its chart, unless the team's instance fits.
+        default: {}
+        options:
+          provider:
+            type: str
+            choices: [slipway, external-dns]
+            description: With V(slipway), the default, only the load balancer on AWS gets records.
+          zone:
+            type: str
+            description: DNS zone that contains the host names. Required, except for V(aws), where O(ingress_aws) names the zone.
+          zone_id:
+            type: str
+            description: Id of the zone, if several zones have the same name, or for a private zone of Route 53.
+          hosted_by:
+            type: str
+            description: Service that has the zone, as external-dns names its providers, such as V(cloudflare). Defaults to V(aws).
+          targets:
+            type: list
+            elements: str
+            description: Public IP addresses of the gateway, or the host name of the load balancer in front of it. Required for V(local).
+          owner:
+            type: str
+            description: >-
+              Name that marks the environment's records. No other instance of external-dns in the zone may have it. Defaults to a name that contains the
+              environment and an id of the cluster, so set it if another cluster is to take over the records.
+      ingress_dns_context:
+        type: dict
+        version_added: 0.1.0
+        description: Facts about the environment, for O(ingress_dns).
+        default: {}
+        options:
+          environment:
+            type: str
+            description: Name of the environment. Defaults to O(ingress_namespace).
+          domain:
+            type: str
+            description: Domain in which the IAM role of external-dns may change every name.
+          cluster:
+            type: str
+            description: Name of the EKS cluster. With it, external-dns gets an IAM role through Pod Identity.
+          namespace:
+            type: str
+            description: Namespace of the service account C(external-dns). Defaults to C(charts).
+          search:
+            type: bool
+            description: Whether to use an instance of the team that publishes the routes. Defaults to V(true).
+          earlier:
+            type: dict
+            description: The key C(dns) of the role's last result. The role undoes what that instance no longer needs.
       ingress_namespace:
         type: str
         description: Namespace of the gateway. Environments that share a cluster each need their own.

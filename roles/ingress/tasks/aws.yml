@@ -51,11 +51,3 @@
     namespace: "{{ ingress_namespace }}"
     timeout: "{{ __ingress_aws_timeout }}"
   register: __ingress_balancer
-
-- name: Ensure the DNS records
-  slipway.platform.route53_record:
-    zone: "{{ ingress_aws.zone | default('') }}"
-    zone_id: "{{ ingress_aws.zone_id | default('') }}"
-    records: "{{ __ingress_aws_records }}"
-    overwrite: "{{ ingress_records == 'replace' or ingress_aws.overwrite_records | default(false) }}"
-  when: ingress_records != 'keep'

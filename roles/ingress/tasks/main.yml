@@ -14,6 +14,11 @@
   # OpenShift's router is part of the cluster, and a team's own gateway is never removed.
   when: ingress_provider != ('openshift' if ingress_state == 'present' else 'existing')
 
+- name: Ensure the DNS records are {{ ingress_state }}
+  ansible.builtin.include_tasks:
+    file: "dns/{{ 'main' if ingress_state == 'present' else 'absent' }}.yml"
+  when: (ingress_provider, ingress_state) == ('aws', 'present') or __ingress_dns_on or __ingress_dns_earlier | length > 0
+
 - name: Build the proxy that asks people to log in
   ansible.builtin.include_tasks: login.yml
   when: ingress_state == 'present' and ingress_login | length > 0
@@ -22,4 +27,5 @@
   ansible.builtin.set_fact:
     ingress_result: >-
       {{ __ingress_result_of_all | combine(__ingress_results[ingress_provider], __ingress_existing.found if ingress_provider == 'existing' else {})
+         | combine({'dns': __ingress_dns_facts} if __ingress_dns_on else {})
          if ingress_state == 'present' else {'provider': ingress_provider} }}

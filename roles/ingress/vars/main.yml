@@ -151,6 +151,49 @@ __ingress_results:
 
 __ingress_addresses: "{{ lookup('slipway.platform.template', 'addresses.yml.j2') | from_yaml }}"
 
+# -- DNS
+
+__ingress_dns_on: "{{ ingress_dns.provider | default('') == 'external-dns' }}"
+__ingress_dns_defaults: {environment: "{{ ingress_namespace }}", domain: "", cluster: "", namespace: charts, search: true, earlier: {}}
+__ingress_dns_context: "{{ __ingress_dns_defaults | combine(ingress_dns_context) }}"
+__ingress_dns_earlier: "{{ ingress_dns_context.earlier | default({}) }}"
+__ingress_dns_gateway: "{{ ingress_gateway if ingress_provider == 'existing' else {'name': 'gateway', 'namespace': ingress_namespace} }}"
+__ingress_dns_zone: "{{ ingress_aws if ingress_provider == 'aws' else ingress_dns }}"
+__ingress_dns_place:
+  zone: "{{ '' if __ingress_dns_zone.zone_id | default('') else __ingress_dns_zone.zone | default('', true) }}"
+  zone_id: "{{ __ingress_dns_zone.zone_id | default('', true) }}"
+__ingress_dns_in_zone: '(.*\.)?{{ __ingress_dns_zone.zone | default("") | trim(".") | lower | regex_escape }}\Z'
+__ingress_dns_outside: "{{ ingress_hostnames | reject('match', __ingress_dns_in_zone) }}"
+__ingress_dns_alias: {dns_name: "{{ __ingress_balancer.dns_name }}", zone_id: "{{ __ingress_balancer.zone_id }}"}
+__ingress_dns_overwrite: "{{ ingress_records == 'replace' or ingress_aws.overwrite_records | default(false) }}"
+
+# A team's instance has its own permissions.
+__ingress_dns_has_role: >-
+  {{ __ingress_dns_on and __ingress_dns_context.cluster | length > 0 and ingress_dns.hosted_by | default('aws', true) == 'aws'
+     and not __ingress_dns_instance.found }}
+__ingress_dns_role: "slipway-{{ __ingress_dns_context.environment }}-external-dns"
+__ingress_dns_own_tags: {"slipway:environment": "{{ __ingress_dns_context.environment }}", "slipway:name": external-dns}
+__ingress_dns_tags: "{{ ingress_tags | combine(__ingress_dns_own_tags) }}"
+__ingress_dns_roles:
+  - name: "{{ __ingress_dns_role }}"
+    description: "Changes the DNS records of {{ __ingress_dns_context.environment }} for the cluster {{ __ingress_dns_context.cluster }}"
+    trust:
+      Version: "2012-10-17"
+      Statement:
+        - Effect: Allow
+          Principal: {Service: pods.eks.amazonaws.com}
+          Action: ["sts:AssumeRole", "sts:TagSession"]
+          Condition: {StringEquals: {"aws:SourceAccount": "{{ __ingress_dns_account.account_id }}"}}
+    managed_policies: []
+    inline_policies: {records: "{{ __ingress_dns_records.policy }}"}
+__ingress_dns_facts:
+  found: "{{ __ingress_dns_instance.found }}"
+  registry: "{{ __ingress_dns_instance.registry }}"
+  zone: "{{ __ingress_dns_records.zone | default('') }}"
+  zone_id: "{{ __ingress_dns_records.zone_id | default('') }}"
+  role: "{{ __ingress_dns_role if __ingress_dns_has_role else '' }}"
+  namespace: "{{ __ingress_dns_context.namespace }}"
+
 # -- on AWS
 
 __ingress_aws: "{{ __ingress_aws_defaults | combine(ingress_aws) }}"

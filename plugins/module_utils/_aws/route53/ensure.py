@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
@@ -16,9 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.route53 impo
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import Record, found, host
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.zones import Zone
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._dns.registry import owner
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict
 
-_OWNER = re.compile(r"heritage=external-dns.*external-dns/owner=([^,\"]+)")
 Sets = Sequence[Mapping[str, Any]]
 
 
@@ -44,15 +43,13 @@ class Change:
 
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     zone = zones.find(aws, request.place)
-    outside = [record.name for record in request.records if not zone.holds(record.name)]
-    if outside:
-        raise InvalidInput(f"records: {', '.join(outside)}: not in zone {zone.name}; correct the name, or choose another zone")
+    zone.check(record.name for record in request.records)
     names = sorted({record.name for record in request.records})
     there = dict(zip(names, aws.together(lambda name: _at(aws, zone, name), names), strict=True))
     changes = [_decide(request, record, there[record.name], zone) for record in request.records]
     todo = [change for change in changes if change.action]
     if todo and not check_mode:
-        _apply(aws, zone, todo, request)
+        submit(aws, zone, [{"Action": each.action, "ResourceRecordSet": each.set} for each in todo], request.timeout, request.wait)
     return Result(
         before={change.record.key: dict(change.before) for change in changes},
         after={change.record.key: dict(change.after) for change in changes},
@@ -99,19 +96,19 @@ def _content(record: Record) -> str:
 
 def _owner(there: Sets) -> str:
     """Return a hint if a TXT record of external-dns names an owner for the name."""
-    texts = [each["Value"] for item in there if item["Type"] == "TXT" for each in item.get("ResourceRecords") or ()]
-    owners = [match[1] for match in map(_OWNER.search, texts) if match]
+    owners = list(filter(None, map(owner, there)))
     return f" (external-dns manages it for {owners[0]})" if owners else ""
 
 
-def _apply(aws: Aws, zone: Zone, changes: Sequence[Change], request: Request) -> None:
-    batch = {"Comment": "slipway", "Changes": [{"Action": change.action, "ResourceRecordSet": change.set} for change in changes]}
+def submit(aws: Aws, zone: Zone, changes: Sets, timeout: float, waits: bool = True) -> None:
+    """Make the changes in one transaction, and wait until all name servers have them."""
+    batch = {"Comment": "slipway", "Changes": list(changes)}
     asked = aws.call("route53", "change_resource_record_sets", HostedZoneId=zone.id, ChangeBatch=batch)["ChangeInfo"]
-    if not request.wait or asked["Status"] == "INSYNC":
+    if not waits or asked["Status"] == "INSYNC":
         return
 
     def look() -> wait.Seen[None]:
         status = aws.call("route53", "get_change", Id=asked["Id"])["ChangeInfo"]["Status"]
         return wait.Seen(None, status, done=status == "INSYNC")
 
-    wait.until_done(aws, f"records of zone {zone.name}", look, request.timeout)
+    wait.until_done(aws, f"records of zone {zone.name}", look, timeout)

@@ -9,7 +9,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.options import CONNECTION, repeated
-from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import TYPES, Record, wanted
+from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.handover import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import TYPES, Record, host, wanted
+from ansible_collections.slipway.platform.plugins.module_utils._dns.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, wrong_at
 
 ZONE: dict[str, Any] = {
@@ -38,6 +40,23 @@ OPTIONS: dict[str, Any] = {
     "wait": {"type": "bool", "default": True},
     "timeout": {"type": "int", "default": 300},
 }
+_TEXT = {"type": "str", "default": ""}
+_TEXTS = {"type": "list", "elements": "str", "default": []}
+_SWITCH = {"type": "bool", "default": False}
+EXTERNAL_DNS_RECORDS: dict[str, Any] = {
+    **CONNECTION,
+    **ZONE,
+    "state": {"type": "str", "choices": ["present", "published", "released", "absent"], "default": "present"},
+    "registry": {"type": "dict", "required": True, "options": {"owner": {"type": "str", "required": True}, "prefix": _TEXT, "suffix": _TEXT}},
+    "exclusive": _SWITCH,
+    "names": _TEXTS,
+    "domain": _TEXT,
+    "alias": {"type": "dict", "options": ALIAS},
+    "targets": _TEXTS,
+    "dual_stack": _SWITCH,
+    "overwrite": _SWITCH,
+    "timeout": OPTIONS["timeout"],
+}
 
 
 @dataclass(frozen=True)
@@ -56,6 +75,15 @@ class Request:
     present: bool = True
     overwrite: bool = False
     wait: bool = True
+    timeout: float = 300
+
+
+@dataclass(frozen=True)
+class Handover:
+    place: Place
+    state: str
+    wanted: Wanted
+    domain: str = ""
     timeout: float = 300
 
 
@@ -78,3 +106,9 @@ def request(params: Mapping[str, Any]) -> Request:
     if twice:
         raise InvalidInput(f"records: {', '.join(twice)} is listed twice; list each once, with all its values")
     return Request(place(params), tuple(records), params["state"] == "present", params["overwrite"], params["wait"], params["timeout"])
+
+
+def handover(params: Mapping[str, Any]) -> Handover:
+    names = list(dict.fromkeys(map(host, params["names"])))
+    others = {key: params[key] for key in ("alias", "targets", "exclusive", "dual_stack", "overwrite")}
+    return Handover(place(params), params["state"], Wanted(Registry(**params["registry"]), names, **others), host(params["domain"]), params["timeout"])

@@ -64,6 +64,13 @@ def found(item: Mapping[str, Any]) -> Record:
     return Record(host(item["Name"]), item["Type"], int(item.get("TTL") or 0), values, alias)
 
 
+def target(item: Mapping[str, Any]) -> str:
+    """Return where a ResourceRecordSet leads."""
+    if "AliasTarget" in item:
+        return host(item["AliasTarget"]["DNSName"]).removeprefix("dualstack.")
+    return ", ".join(each["Value"] for each in item.get("ResourceRecords") or ())
+
+
 def wanted(item: Mapping[str, Any]) -> Record:
     """Return the record that an option describes. Raises ``InvalidInput`` if it is not valid."""
     alias, values = item.get("alias"), tuple(dict.fromkeys(item.get("values") or ()))

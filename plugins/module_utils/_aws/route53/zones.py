@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.options import Place
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, NotFound
 
 
 @dataclass(frozen=True)
@@ -22,6 +23,11 @@ class Zone:
 
     def holds(self, name: str) -> bool:
         return self.name == LATER or name == self.name or name.endswith(f".{self.name}")
+
+    def check(self, names: Iterable[str]) -> None:
+        """Raise ``InvalidInput`` for names outside of the zone."""
+        if outside := [name for name in names if not self.holds(name)]:
+            raise InvalidInput(f"records: {', '.join(outside)}: not in zone {self.name}; correct the name, or choose another zone")
 
 
 def find(aws: Aws, place: Place) -> Zone:

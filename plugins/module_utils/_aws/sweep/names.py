@@ -8,12 +8,11 @@ Records with other targets may belong to somebody who uses the name now: report 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53 import zones
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.options import Place
-from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import host
+from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import host, target
 from ansible_collections.slipway.platform.plugins.module_utils._aws.sweep import ec2
 from ansible_collections.slipway.platform.plugins.module_utils._aws.sweep.model import Aliases, Kind, Left, Query
 from ansible_collections.slipway.platform.plugins.module_utils._aws.sweep.others import delete_record
@@ -44,15 +43,9 @@ def _of_zone(aws: Aws, wanted: Aliases, targets: set[str], kind: str, ours: bool
         answer = aws.call("route53", "list_resource_record_sets", HostedZoneId=zone.id, StartRecordName=f"{name}.", MaxItems="100")
         for each in answer["ResourceRecordSets"]:
             if host(each["Name"]) == host(name) and each["Type"] in _TYPES:
-                target = _target(each)
-                if (target in targets and "AliasTarget" in each) == ours:
-                    yield Left(kind, f"{name} {each['Type']}", because=f"leads to {target}", raw={"zone": zone.id, "record": each})
-
-
-def _target(record: dict[str, Any]) -> str:
-    if "AliasTarget" in record:
-        return host(record["AliasTarget"]["DNSName"]).removeprefix("dualstack.")
-    return ", ".join(each["Value"] for each in record.get("ResourceRecords") or ())
+                leads = target(each)
+                if (leads in targets and "AliasTarget" in each) == ours:
+                    yield Left(kind, f"{name} {each['Type']}", because=f"leads to {leads}", raw={"zone": zone.id, "record": each})
 
 
 KINDS: tuple[Kind, ...] = (

@@ -8,7 +8,6 @@ its last snapshot is encrypted with.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC
@@ -22,11 +21,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.connection i
 from ansible_collections.slipway.platform.plugins.module_utils._aws.kms.options import MARK
 from ansible_collections.slipway.platform.plugins.module_utils._aws.sweep import ec2
 from ansible_collections.slipway.platform.plugins.module_utils._aws.sweep.model import Kind, Left, Query, Zone
+from ansible_collections.slipway.platform.plugins.module_utils._dns import registry
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound
 
 Raw = Mapping[str, Any]
-_OWNED = ("A", "AAAA", "CNAME")
-_HERITAGE = re.compile(r"heritage=external-dns.*external-dns/owner=(?P<owner>[^,\"]+)")
 
 
 # -- logs
@@ -78,7 +76,7 @@ def _records(zone: Zone, everything: list[Raw]) -> Iterator[Left]:
         by_name.setdefault((each["Name"], each["Type"]), []).append(each)
     owned: set[tuple[str, str]] = set()
     for name, kind in by_name:
-        if kind == "TXT" and any(_owner(each) == zone.owner for each in by_name[name, kind]):
+        if kind == "TXT" and any(registry.owner(each) == zone.owner for each in by_name[name, kind]):
             owned |= {(name, kind), *(key for key in _names(name, zone.prefix) if key in by_name)}
     for key in sorted(owned):
         for each in by_name[key]:
@@ -86,15 +84,10 @@ def _records(zone: Zone, everything: list[Raw]) -> Iterator[Left]:
             yield Left("record", identifier, because=f"external-dns/owner={zone.owner}", raw={"zone": zone.id, "record": each})
 
 
-def _owner(record: Raw) -> str:
-    matches = (_HERITAGE.search(each["Value"]) for each in record.get("ResourceRecords") or ())
-    return next((match["owner"] for match in matches if match), "")
-
-
 def _names(name: str, prefix: str) -> Iterator[tuple[str, str]]:
     """Yield the records that a TXT record may describe: with the same name, or with the name after its type prefix (a-www, cname-www)."""
     plain = name.removeprefix(prefix)
-    for kind in _OWNED:
+    for kind in registry.TYPES:
         yield plain, kind
         if plain.startswith(f"{kind.lower()}-"):
             yield plain.removeprefix(f"{kind.lower()}-"), kind

@@ -1,0 +1,13 @@
+---
+# external-dns publishes a name only after the release has created its route.
+- name: Wait for the DNS records of the services
+  slipway.platform.external_dns_records:
+    state: published
+    zone_id: "{{ ingress_result.dns.zone_id }}"
+    registry: "{{ ingress_result.dns.registry }}"
+    names: "{{ slipway.dns.awaited }}"
+    targets: ["{{ ingress_result.address.dns_name }}"]
+  register: __slipway_published
+  # A promotion goes on: its verification fails and is recorded.
+  failed_when: __slipway_published is failed and slipway_stage != 'promote'
+  when: ingress_dns is defined and slipway.dns.awaited | length > 0
