@@ -17,7 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.sett
 
 class EnvironmentLookup(LookupBase):
     def environment(self, variables: Mapping[str, Any]) -> Environment:
-        results = Results.among({name: self.value(variables, name) for name in variables if name.endswith("_result")})
+        # A role's own variables may use the environment, which would evaluate them again without end.
+        results = Results.among({name: self.value(variables, name) for name in variables if name.endswith("_result") and not name.startswith("_")})
         score, serving = (self.value(variables, name) or {} for name in ("__slipway_score", "__slipway_serving"))
         return Environment(Settings.read(lambda name: self.value(variables, name)), results, score, serving)
 
