@@ -159,8 +159,8 @@ suites:
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
     packages:
-      [_charts, _dns, _door, _dumps, _evidence, _flagger, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep, _tree,
-       _unused, _vault]
+      [_charts, _dns, _door, _dumps, _evidence, _flagger, _gateway, _k8s, _monitoring, _own_secrets, _postgres, _rollout, _score, _secrets, _servers, _sleep,
+       _tree, _unused, _vault]
     roles: [ingress, postgres, registry, secrets]
     paths: [slipway, tests/golden, tests/support]
     cost: 550
