@@ -92,13 +92,14 @@ class Eks(Scene):
 
     def __init__(self, world: World, simulated: aws.Aws, folder: Path) -> None:
         self.world = world
+        # Before the controller connects: the first use of our client removes the temporary files of both.
+        for each in definitions():
+            world.apply(each)
         super().__init__(simulated, SimpleNamespace(kubeconfig=lambda _folder: world.kubeconfig), folder, "")  # type: ignore[arg-type]
         self.records = Zone(simulated, self.zone)
 
     def _cluster(self) -> None:
-        for each in definitions():
-            self.world.apply(each)
-        self.world.client.forget_kinds()
+        """The cluster has its nodes and the Gateway API already."""
 
 
 class Stage:
