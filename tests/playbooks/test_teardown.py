@@ -12,6 +12,7 @@ import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import Record
@@ -154,7 +155,7 @@ def test_a_cluster_goes_with_the_last_who_use_it(dev: Environment) -> None:
 
 
 def test_the_records_and_the_role_of_external_dns_go_too(tmp_path: Path) -> None:
-    on = {"ingress_dns": {"provider": "external-dns"}}
+    on: dict[str, Any] = {"ingress_dns": {"provider": "external-dns"}, "slipway_charts": [{"name": "external-dns", "install": False}]}
     with aws.running(account_id=ACCOUNTS["prod"]) as simulated, environment(simulated, tmp_path) as prod:
         prod.kube.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
         prod.make(**on)
