@@ -32,6 +32,7 @@ _OURS = "app.kubernetes.io/managed-by=slipway"
 _LEAVING = "slipway.platform/leaving"
 """Annotation of a Canary that a run has suspended, unlike one that a person has."""
 _LOCKS = ("kustomize.toolkit.fluxcd.io/reconcile", "helm.toolkit.fluxcd.io/driftDetection")
+_OF_FLUX = "kustomize.toolkit.fluxcd.io/name"
 _SECONDS = 600.0
 
 
@@ -123,6 +124,7 @@ class _Handover:
         target = self.client.get(_DEPLOYMENT, self.namespace, name)
         if target and not primaries.is_target(target):
             autoscalers.hold_replicas(self.client, _DEPLOYMENT, target)
+            self._replace_routes(name)
         for secret in sorted(secret_names((self._wanted("Deployment", name) or {})["spec"]["template"]["spec"])):
             live = self.client.get(_SECRET, self.namespace, secret)
             if live and not UNTRACKED.items() <= (live["metadata"].get("annotations") or {}).items():
@@ -130,6 +132,15 @@ class _Handover:
         if name in self._canaries and _LEAVING in (self._canaries[name]["metadata"].get("annotations") or {}):  # that commit never came
             self._own(name, None, _SERVICE, _ROUTE)
             self._suspend(name, None)
+
+    def _replace_routes(self, name: str) -> None:
+        """Flux removes only what it has applied. A route that a run has released would stay beside Flagger's, and might get all requests."""
+        joined, live = self._wanted(_ROUTE.kind, name), self.client.find(_ROUTE, self.namespace, f"{_OURS},{NAME}={name}")
+        left = [each for each in live if not self._wanted(*id_of(each)) and _OF_FLUX not in each["metadata"]["labels"]]
+        if joined and left:
+            self.client.apply(_ROUTE, joined, force=True)
+            for each in left:
+                self.client.delete(_ROUTE, self.namespace, each["metadata"]["name"])
 
     def _take_back(self, name: str) -> None:
         """Move the users to the target's pods, and let the route end together with the Canary. Without a successor, the Service ends with it, too."""
