@@ -9,14 +9,13 @@
         images:
           - name: flagger
             repository: tests/flagger
-            packages: [bash, busybox, curl, hey]
+            packages: [bash, busybox, curl, hey, wget]
             files:
               - {dest: /flagger, src: "{{ flagger }}", mode: "0755"}
               - {dest: /loadtester, src: "{{ loadtester }}", mode: "0755"}
             links:
               - {dest: /usr/local/bin/sh, src: /bin/busybox}
               - {dest: /usr/local/bin/tail, src: /bin/busybox}
-              - {dest: /usr/local/bin/wget, src: /bin/busybox}
         registry:
           host: "{{ registry.host }}"
           ca_file: "{{ registry.ca_file }}"

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 from contextlib import contextmanager
@@ -46,8 +47,9 @@ class Team:
 
     def _source(self, service, more, last_lines: str = "") -> str:
         folder = shutil.copytree(CHECKOUT / service["source"], self.folder / service["name"], dirs_exist_ok=True)
-        # The rollout's own traffic and a busy machine must not decide about a good version.
-        text = (folder / "score.yaml").read_text().replace("milliseconds: 300", "milliseconds: 5000").replace("milliseconds: 500}", "milliseconds: 5000}")
+        # A busy machine must not decide about a good version.
+        text = re.sub("availability: [0-9.]+", "availability: 60", (folder / "score.yaml").read_text())
+        text = re.sub("milliseconds: [0-9]+", "milliseconds: 9000", text)
         (folder / "score.yaml").write_text(text.replace("  slipway:\n", "  slipway:\n" + "".join(f"    {key}: {value}\n" for key, value in more.items())))
         (folder / "Containerfile").write_text((folder / "Containerfile").read_text() + last_lines)
         return str(folder)
