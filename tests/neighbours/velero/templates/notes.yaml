@@ -20,6 +20,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: notes}
 spec:
+  strategy: {rollingUpdate: {maxUnavailable: 1}} # so that Helm waits only for the claim
   selector: {matchLabels: {app: notes}}
   template:
     metadata: {labels: {app: notes}}
