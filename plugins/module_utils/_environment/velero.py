@@ -18,7 +18,7 @@ _PLUGIN = "docker.io/velero/velero-plugin-for-aws:v1.14.3"
 
 def values(environment: Environment) -> dict[str, dict[str, Any]]:
     """Return the chart's values. They are the same for all environments of a cluster, and have no location and no credentials."""
-    if _given(environment.settings) is None:
+    if _given(environment.settings) is None or any(map(_is_teams_velero, _charts(environment.settings))):
         return {}
     plugin = {"name": "velero-plugin-for-aws", "image": _PLUGIN, "volumeMounts": [{"name": "plugins", "mountPath": "/target"}]}
     return {
@@ -67,6 +67,12 @@ def mistakes(environment: Environment) -> Iterator[str]:
 def _given(settings: Settings) -> Mapping[str, Any] | None:
     given = settings.slipway_backups.get("velero") if isinstance(settings.slipway_backups, Mapping) else None
     return given if isinstance(given, Mapping) else None
+
+
+def _is_teams_velero(item: Mapping[str, Any]) -> bool:
+    """Tell whether an item installs Velero with locations of its own. Our values would switch them off."""
+    own = item["values"].get("configuration") if isinstance(item.get("values"), Mapping) else None
+    return bool(item.get("name") == "velero" and item.get("chart") and isinstance(own, Mapping) and own.get("backupStorageLocation"))
 
 
 def _charts(settings: Settings) -> list[Mapping[str, Any]]:

@@ -25,6 +25,11 @@ def test_only_the_option_asks_for_the_chart_which_is_not_saved_itself() -> None:
     assert velero.view(found) == {"wanted": True, "namespaces": ["charts", "mail"]}
 
 
+def test_a_velero_that_the_team_has_among_its_charts_keeps_its_values() -> None:
+    items = [{"name": "velero", "chart": "charts/velero", "values": {"configuration": {"backupStorageLocation": [{"bucket": "theirs"}]}}}]
+    assert charts.wanted(environment({}, slipway_charts=items)) == charts.wanted(environment(None, slipway_charts=items))
+
+
 def test_our_own_secrets_are_never_saved_without_encryption() -> None:
     names = ["charts", "kube-system", "mail", "shop", "slipway-secrets"]
     assert list(velero.mistakes(environment({"namespaces": names}))) == []
