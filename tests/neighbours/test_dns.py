@@ -117,7 +117,7 @@ class Stage:
         spec = {"hostnames": [host], "parentRefs": [{"name": "gateway", "namespace": self.gateway, "sectionName": "https"}], "rules": rules}
         return {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute", "metadata": {"name": host, "namespace": self.namespace}, "spec": spec}
 
-    def run(self, *arguments: str, succeeds: bool = True, **inputs: Any) -> str:
+    def run(self, *arguments: str, **inputs: Any) -> str:
         eks, told = self.eks, self.eks.folder / "result.json"
         tell = {"ansible.builtin.copy": {"content": "{{ ingress_result }}", "dest": str(told)}, "changed_when": False}
         play = {"hosts": "localhost", "gather_facts": False, "module_defaults": {"group/slipway.platform.aws": {"region": aws.REGION}}}
@@ -134,8 +134,8 @@ class Stage:
             "ingress_dns_context": context | {"earlier": self.result.get("dns", {})},
         }
         done = ansible_playbook(*HERE, eks.folder / "play.yml", *arguments, extra=given | inputs, environ=eks.aws.environ, meanwhile=self._pass, seconds=900)
-        assert (done.returncode == 0) is succeeds, done.stdout
-        if succeeds and "--check" not in arguments:
+        assert done.returncode == 0, done.stdout
+        if "--check" not in arguments:
             self.result = json.loads(told.read_text())
         return done.stdout
 
@@ -195,6 +195,9 @@ def eks(world: World, tmp_path: Path) -> Iterator[Eks]:
             ]
             for each in (gateway_class, *sets, *definitions()):
                 delete(world, each)
+            # A definition that is still going would take the next test's with it.
+            kind = world.client.kind("apiextensions.k8s.io/v1", "CustomResourceDefinition")
+            until(lambda: [each for each in definitions() if world.client.get(kind, None, each["metadata"]["name"])], [])
 
 
 def test_two_environments_change_over_and_back_and_one_is_removed(eks: Eks) -> None:
