@@ -21,7 +21,7 @@ from support.tree import CHECKOUT, CORE, load_yaml, relative
 # That of the conformance tests only runs a role.
 FOLDERS = sorted(
     path.parent
-    for pattern in ("inventories/*", "molecule/inventory", "molecule/*/inventories/*", "tests/*")
+    for pattern in ("inventories/*", "examples/*", "molecule/inventory", "molecule/*/inventories/*", "tests/*")
     for path in CHECKOUT.glob(f"{pattern}/hosts.yml")
     if path.parent.name != "conformance"
 )
