@@ -387,3 +387,49 @@ suites:
     packages: [_monitoring, _rollout]
     paths: [playbooks/rollout.yml, plugins/module_utils/_observability/place.py, tests/rollouts]
     cost: 5400
+
+  # --- other makers' programs; make neighbours-test runs them all on one cluster
+  neighbours-vault:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_vault.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: &leave ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    packages: [_vault]
+    paths: [playbooks/rotate.yml, roles/secrets/tasks/vault.yml, tests/neighbours] # the cheapest one also tries changes of the environment
+    cost: 600
+  neighbours-flux:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: *leave
+    packages: [_tree]
+    paths: [tests/neighbours/flux.py, tests/neighbours/programs, tests/neighbours/test_flux.py]
+    cost: 1100
+    fresh: 500 # compiles Flux
+  neighbours-flagger:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flagger.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: *leave
+    packages: [_flagger]
+    paths: [tests/neighbours/flagger*, tests/neighbours/flux.py, tests/neighbours/test_flagger.py]
+    cost: 1400
+    fresh: 750 # compiles Flux and Flagger
+  neighbours-dns:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_dns.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: *leave
+    packages: [_dns]
+    paths: [roles/ingress/tasks/dns, tests/neighbours/external_dns.py, tests/neighbours/test_dns.py]
+    cost: 600
+    fresh: 450 # compiles external-dns
+  neighbours-velero:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_velero.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: *leave
+    paths: [plugins/module_utils/_backup/velero, tests/neighbours/velero, tests/neighbours/test_velero.py]
+    cost: 600
+    fresh: 400 # compiles Velero
+  neighbours-mesh:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_mesh.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: *leave
+    paths: [plugins/module_utils/_*/mesh.py, plugins/module_utils/_k8s/joining.py, tests/neighbours/test_mesh.py]
+    cost: 1500
+  neighbours-gateway:
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_gateway.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    cleanup: *leave
+    packages: [_gateway]
+    paths: [roles/ingress/tasks/existing.yml, tests/neighbours/their_gateway.yml, tests/neighbours/test_gateway.py]
+    cost: 700

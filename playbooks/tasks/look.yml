@@ -48,7 +48,9 @@
   ansible.builtin.include_tasks:
     file: gateway.yml
     apply: {tags: always}
-  when: ingress_provider == 'existing' and slipway.gateway.kubeconfig | length > 0 and __slipway_lease.held | default(true) and not rollback | default(false) | bool
+  when:
+    - ingress_provider == 'existing' and slipway.gateway.kubeconfig | length > 0
+    - __slipway_lease.held | default(true) and not rollback | default(false) | bool
 
 - name: Check that every secret has a value
   slipway.platform.own_secret_info:

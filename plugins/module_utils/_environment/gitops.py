@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._tree.options imp
 
 ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
 """For kustomize-controller. By default, it looks at a dependency twice a minute, and a correction waits for the pods that it should replace."""
-_LOGINS = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
+_LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
 
 
 def installs(settings: Settings) -> bool:

@@ -29,14 +29,14 @@ def charts(environment: Environment) -> dict[str, dict[str, Any]]:
     settings = environment.settings
     if settings.slipway_mesh != "istio" or settings.ingress_provider == "openshift":
         return {}
-    embedded = {
+    embedded: dict[str, dict[str, Any]] = {
         # The charts ask for 2 GiB and, on each node, 612 MiB.
         "istiod": {"autoscaleEnabled": False, "resources": {"requests": {"cpu": "50m", "memory": "128Mi"}}},
         # The nodes' agent rewrites its own file of the network's plugins, which would take Istio out of it for a moment.
         "istio-cni": {"istioOwnedCNIConfig": True, "useAppArmorAnnotation": False, "resources": {"requests": {"cpu": "10m", "memory": "48Mi"}}},
         "ztunnel": {"resources": {"requests": {"cpu": "200m", "memory": "32Mi"}}},
     }
-    return {"istio-base": {}} | {name: {"profile": "ambient", **(own if settings.cluster_provider == "kind" else {})} for name, own in embedded.items()}
+    return {"istio-base": {}, **{name: {"profile": "ambient", **(own if settings.cluster_provider == "kind" else {})} for name, own in embedded.items()}}
 
 
 def _joins(settings: Settings) -> bool:

@@ -66,7 +66,7 @@ def choose(gateway: Object, wanted: Wanted, namespaces: Namespaces, hosts: Seque
 
 
 def _read(gateway: Object, listener: Object, namespaces: Namespaces) -> Listener:
-    status = next((each for each in (gateway.get("status") or {}).get("listeners") or () if each["name"] == listener["name"]), {})
+    status: Object = next((each for each in (gateway.get("status") or {}).get("listeners") or () if each["name"] == listener["name"]), {})
     found = {name: next(_obstacles(gateway, listener, status, name, labels), "") for name, labels in namespaces.items()}
     return Listener(listener["name"], listener.get("hostname") or "", listener["port"], listener["protocol"], {k: v for k, v in found.items() if v})
 

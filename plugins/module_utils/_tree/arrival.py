@@ -76,7 +76,7 @@ class Scene:
 
     def intended(self, services: Sequence[str]) -> dict[str, dict[str, Any]]:
         """Return the committed release of each service, as ``promotion_status`` takes it; none for which the clone is behind."""
-        found = {}
+        found: dict[str, dict[str, Any]] = {}
         for service in (each for each in services if not self._is_behind(each)):
             if self.clone and (deployment := self._committed(service)) and (last := self.clone.last(service)):
                 template = deployment["spec"]["template"]["spec"]

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, places
-from ansible_collections.slipway.platform.plugins.module_utils._backup.velero.objects import API, LOCATION, Objects
+from ansible_collections.slipway.platform.plugins.module_utils._backup.velero.objects import LOCATION, Objects
 from ansible_collections.slipway.platform.plugins.module_utils._charts.makers import CHARTS
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, NotFound, NotReady, SlipwayError
@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import 
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress, printable
 
 _DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
-_LOCATION = Kind(*API.split("/"), LOCATION, "backupstoragelocations", True)
+_LOCATION = Kind("velero.io", "v1", LOCATION, "backupstoragelocations", True)
 _SECONDS = 180  # Velero checks the location once a minute
 _FRESH = timedelta(minutes=5)
 
@@ -84,7 +84,7 @@ def _namespace(client: Client, of_chart: str, check_mode: bool) -> str:
     if len(found) > 1 and of_chart not in found:
         step = f"choose by {{name: velero, namespace: {found[0]}, install: false}} in slipway_charts"
         raise Conflict(f"Velero runs in the namespaces {' and '.join(found)}: {step}")
-    if not check_mode and not (client.kind(API, LOCATION) and (found or client.get(NAMESPACE, None, of_chart))):
+    if not check_mode and not (client.kind(_LOCATION.api_version, LOCATION) and (found or client.get(NAMESPACE, None, of_chart))):
         raise NotFound("this cluster has no Velero: run site.yml with the tag charts, which installs it")
     return found[0] if len(found) == 1 else of_chart
 
