@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._gateway import listeners, pods
+from ansible_collections.slipway.platform.plugins.module_utils._gateway import feature, listeners, pods
 from ansible_collections.slipway.platform.plugins.module_utils._gateway.wanted import SETTING, Wanted, mistakes
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import ready
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import PART_OF, ApplySet
@@ -42,9 +42,9 @@ def gateway_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
     if wrong := list(mistakes(params["gateway"])):
         raise InvalidInput("\n".join(wrong))
     wanted, kubeconfig = Wanted.of(params["gateway"]), Path(params["kubeconfig"])
-    if check_mode and not kubeconfig.exists():
+    if check_mode and not kubeconfig.is_file():  # a preview must not refuse what the gateway may well do
         done = Result(
-            _described(wanted, {}, "", [], pods.Pods(wanted.pod_namespace, wanted.pod_labels), wanted.features),
+            _described(wanted, {}, "", [], pods.Pods(wanted.pod_namespace, wanted.pod_labels), wanted.features or feature.ALL),
             [f"{wanted} was not checked, because there is no cluster yet"],
         )
     else:
@@ -65,7 +65,7 @@ def read(client: Client, wanted: Wanted, routes: Sequence[Route]) -> Result:
         _refuse(wanted, [f"{printable(state.reason)}; repair it, or its controller for the class {class_name}"])
     namespaces = {name: _labels(client, name) for name in sorted({route["namespace"] for route in routes})}
     chosen, obstacles = listeners.choose(gateway, wanted, namespaces, [(route["host"], route["namespace"]) for route in routes])
-    if features and "HTTPRoute" not in features:
+    if features and feature.CORE not in features:
         obstacles.append(f"the features of its class {class_name} lack HTTPRoute")
     try:
         obstacles += _taken(client, wanted, chosen, routes)

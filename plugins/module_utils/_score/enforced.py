@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decide which features of a route a team's own gateway can enforce (``ingress_provider: existing``). Other gateways are Slipway's, and known.
 
-The names are those of ``GatewayClass.status.supportedFeatures``. A feature that is unknown counts as missing.
+A feature that is unknown counts as missing.
 """
 
 from __future__ import annotations
@@ -11,15 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._gateway import listeners
+from ansible_collections.slipway.platform.plugins.module_utils._gateway import feature, listeners
 from ansible_collections.slipway.platform.plugins.module_utils._score.context import Context, Route
-
-CORE = "HTTPRoute"
-"""Includes weights, and matches of paths and headers."""
-TIMEOUT = "HTTPRouteRequestTimeout"
-# The cookie of a canary is a response header that depends on the backend. The API has no name for that, but one for each half of it.
-_COOKIE = ("HTTPRouteResponseHeaderModification", "HTTPRouteBackendRequestHeaderModification")
-_ANEW = "and run the role ingress"
 
 
 def lack(context: Context, *features: str) -> str:
@@ -30,7 +23,7 @@ def lack(context: Context, *features: str) -> str:
         return ""
     if gateway.features:
         return f"the gateway does not support {' and '.join(missing)}"
-    return f"it is unknown whether the gateway supports {' and '.join(missing)} (if it does, write that in ingress_gateway.features, {_ANEW})"
+    return f"it is unknown whether the gateway supports {' and '.join(missing)} (if it does, write that in ingress_gateway.features, and run the role ingress)"
 
 
 def section(context: Context, route: Route) -> str:
@@ -57,7 +50,7 @@ def _hosts(context: Context) -> Iterator[str]:
 
 def _params(context: Context) -> Iterator[str]:
     assert context.gateway is not None
-    reasons = {"timeoutSeconds": lack(context, TIMEOUT), "bodyLimit": "the Gateway API can't limit bodies"}
+    reasons = {"timeoutSeconds": lack(context, feature.TIMEOUT), "bodyLimit": "the Gateway API can't limit bodies"}
     for route in context.routes:
         for key in context.workload.resources[route.resource].params:
             if reasons.get(key) and key not in context.gateway.ignore:
@@ -69,7 +62,7 @@ def _login(context: Context) -> Iterator[str]:
     assert context.gateway is not None
     if context.workload.login is None:
         return
-    if reason := lack(context, CORE):
+    if reason := lack(context, feature.CORE):
         yield f"metadata.slipway.login: {reason}"
     if any(each.protocol == "HTTP" for each in context.gateway.listeners):
         yield "metadata.slipway.login: the listener takes plain HTTP, so sessions may travel unencrypted; name one for HTTPS in ingress_gateway.listener"
@@ -80,9 +73,9 @@ def _rollout(context: Context) -> Iterator[str]:
     strategy, where = wanted.get("strategy", "rolling"), "metadata.slipway.rollout"
     if strategy == "rolling":
         return
-    if reason := lack(context, CORE):
+    if reason := lack(context, feature.CORE):
         yield f"{where}: {reason}; otherwise set strategy: rolling, also possible in the inventory"
-    if strategy == "canary" and wanted.get("sticky", True) and (reason := lack(context, *_COOKIE)):
+    if strategy == "canary" and wanted.get("sticky", True) and (reason := lack(context, *feature.COOKIE)):
         yield f"{where}: a canary keeps each user with one version by a cookie, but {reason}; set sticky: false to divide request by request"
     unread = "Slipway does not read the metrics of this gateway"
     if strategy == "canary" and not wanted.get("queries"):

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._gateway import feature
 from ansible_collections.slipway.platform.plugins.module_utils._score import enforced
 from ansible_collections.slipway.platform.plugins.module_utils._score.context import Context
 
@@ -69,7 +70,7 @@ def _not_side_by_side(context: Context) -> str:
         return f"the gateway divides the requests, but this service has no resource of type route; add one, or {only_rolling}"
     if context.on_openshift:
         return f"OpenShift's router can't do this yet; {only_rolling}"
-    if reason := enforced.lack(context, enforced.CORE):
+    if reason := enforced.lack(context, feature.CORE):
         return f"{reason}; {only_rolling}"
     if context.exclusive:
         return f"only one pod can use the service's volume, so two versions can't run at the same time; use class: shared, or {only_rolling}"

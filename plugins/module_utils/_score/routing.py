@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._gateway import feature
 from ansible_collections.slipway.platform.plugins.module_utils._score import enforced, login, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._score.context import Context, Manifest, Route
 from ansible_collections.slipway.platform.plugins.module_utils._score.workload import LOGIN_PORT
@@ -39,7 +40,7 @@ def routes(context: Context) -> list[Manifest]:
                     {
                         "backendRefs": [{"name": context.name, "port": LOGIN_PORT if login.guard(context) else route.port.number}],
                         "matches": [{"path": {"type": "PathPrefix", "value": route.path}}],
-                        **({} if enforced.lack(context, enforced.TIMEOUT) else {"timeouts": {"request": f"{route.seconds}s"}}),
+                        **({} if enforced.lack(context, feature.TIMEOUT) else {"timeouts": {"request": f"{route.seconds}s"}}),
                     }
                 ],
             },

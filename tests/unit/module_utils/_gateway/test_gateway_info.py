@@ -187,6 +187,12 @@ def test_slipways_earlier_gateway_is_named(cluster: Cluster) -> None:
         assert len(run("gateway_info", kubeconfig=cluster.kubeconfig, gateway=NAMED, earlier_namespace="ingress").get("warnings", ())) == warnings
 
 
+def test_a_preview_without_a_cluster_warns_and_refuses_no_feature(tmp_path: Path) -> None:
+    done = run("gateway_info", check_mode=True, kubeconfig=str(tmp_path / "none"), gateway=NAMED)
+    assert "was not checked" in done["warnings"][0]
+    render([shop(tmp_path, {"rollout": {"strategy": "blueGreen"}}, timeoutSeconds=90)], images=images("shop"), gateway=done["found"])
+
+
 def test_each_host_gets_the_listener_that_its_requests_reach() -> None:
     chance = random.Random(7)
     hosts = ["a.io", "x.a.io", "y.x.a.io", "xa.io", "b.io"]
