@@ -47,7 +47,6 @@ action_groups:
     - cluster_access
     - cost_info
     - evidence
-    - external_dns_info
     - flux_sync
     - gateway_info
     - gateway_load_balancer_info

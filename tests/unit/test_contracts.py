@@ -176,7 +176,7 @@ def test_every_role_has_a_scenario(role: str) -> None:
     options = inputs(role)
     unknown = given - set(options)
     assert not unknown, f"molecule/{role}/vars.yml gives {', '.join(sorted(unknown))}, which the role does not take"
-    forgotten = {name for name, option in options.items() if option.get("required")} - given
+    forgotten = {name for name, option in entry_points(role)["main"]["options"].items() if option.get("required")} - given
     assert not forgotten, f"molecule/{role}/vars.yml does not give {', '.join(sorted(forgotten))}, which the role needs"
 
 

@@ -55,14 +55,12 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_images(environment),
         **_resources(environment),
         **_services(environment),
-        "gateway": gateway.view(environment, run),
+        **_neighbours(environment, run),
         **_charts(environment),
         **_observability(environment),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
-        "mesh": mesh.view(environment),
         "sleep": sleep.view(environment),
         "standby_region": settings.standby_region,
-        "velero": velero.view(environment),
         "saves_files": _saves_files(environment),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
@@ -118,11 +116,19 @@ def _services(environment: Environment) -> dict[str, Any]:
         "hosts": environment.hosts,
         "route_limits": list(environment.score.get("route_limits") or ()),
         "route_namespaces": environment.route_namespaces,
-        "dns": dns.view(environment, charts.wanted(environment)),
         "tree": environment.tree,
+        "admission": admission.view(environment),
+    }
+
+
+def _neighbours(environment: Environment, run: Run) -> dict[str, Any]:
+    return {
+        "gateway": gateway.view(environment, run),
+        "dns": dns.view(environment, charts.wanted(environment)),
         "installs_flux": gitops.installs(environment.settings),
         "flagger": flagger.view(environment),
-        "admission": admission.view(environment),
+        "mesh": mesh.view(environment),
+        "velero": velero.view(environment),
     }
 
 
