@@ -77,7 +77,7 @@ class _Handover:
                 if found["state"] != primaries.SERVING and (canary.get("status") or {}).get("phase") != "Initializing":
                     raise Conflict(
                         f"nothing was written, because {name} can leave Flagger only while its users have the committed version, but {found['reason']}. "
-                        "Wait for that, or commit a version that Flagger has accepted"
+                        "Let a rollout end well first, or commit the version that users have"
                     )
         return list(self._about_flagger(place)) if any(each["kind"] == CANARY.kind for each in self.manifests) else []
 

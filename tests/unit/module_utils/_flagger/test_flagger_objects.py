@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._tree import pullers
-from support.score import images, render, write
+from support.score import DIGEST, GATEWAY, images, render, write
 
 PLACE = Place(metrics_url="http://metrics:8428", metrics_namespace="observability", gateway_address="gateway.ingress.svc:8443", gateway_measured=True)
 WEB = {"web": {"port": 80, "targetPort": 8080}}
@@ -171,6 +171,32 @@ def test_every_series_of_a_query_keeps_its_bounds(tmp_path: Path) -> None:
     assert (analysis["stepWeights"], [each["thresholdRange"] for each in analysis["metrics"]]) == ([100], [{"min": 0}, {"max": 5}])
     joined = " ".join(one(found, "MetricTemplate", "shop-query-1-max")["query"].split())
     assert joined == 'max(lost{pod=~"shop-[b-df-hj-np-tv-xz0-9]+(-[a-z0-9]+)?",note="#{{"{{"}}x}}"} or vector(0))'
+
+
+def test_the_mesh_admits_the_same_callers_to_the_primary(tmp_path: Path) -> None:
+    items = [score(tmp_path, "shop", {"rollout": {"strategy": "canary"}}, WEB, {"route": {"type": "route", "params": ROOT}})]
+    items.append(score(tmp_path, "till", {}, WEB, {"shop": {"type": "service"}}))
+    before = render(items, images=images("shop", "till"), bindings=[], secrets=[], mesh={"mode": "strict"}).definitions
+    found = carry(before, gather(items, "hello", "example.com", tmp_path, []).services, PLACE)
+    labels = one(found, "Deployment")["template"]["metadata"]["labels"]
+
+    def rules(pod: dict[str, str]) -> list[Any]:
+        policies = [each["spec"] for each in found.manifests if each["apiVersion"].startswith("security.istio.io/") and "selector" in each["spec"]]
+        return [each | {"selector": None} for each in policies if selects(each["selector"], pod)]
+
+    assert "hello/till" in str(rules(labels))
+    assert rules(labels | {NAME: "shop-primary"}) == rules(labels)
+
+
+def test_users_of_a_guarded_service_still_pass_its_login(tmp_path: Path) -> None:
+    items = [score(tmp_path, "shop", {"rollout": {"strategy": "canary"}, "login": ["team"]}, WEB, {"route": {"type": "route", "params": ROOT}})]
+    login = {"image": f"localhost:5001/login@{DIGEST}", "issuer_url": "https://id.example.com", "client_id": "a", "groups_claim": "g", "scopes": [], "ca": ""}
+    secrets = [{"service": "shop", "resource": f"login.{name}", "secret": f"shop-login-{name}", "version": "1"} for name in ("client", "cookie")]
+    before = render(items, images=images("shop"), bindings=[], secrets=secrets, gateway=GATEWAY | {"login": login}).definitions
+    found = carry(before, gather(items, "hello", "example.com", tmp_path, []).services, PLACE)
+    service = one(found, "Canary")["service"]
+    assert service["targetPort"] == "login"
+    assert {each["spec"]["rules"][0]["backendRefs"][0]["port"] for each in (*before, *found.manifests) if each["kind"] == "HTTPRoute"} == {service["port"]}
 
 
 def test_no_service_leaves_flagger_without_the_cluster() -> None:
