@@ -146,8 +146,9 @@ def test_vault_follows_the_bindings_of_the_cluster(shop: Shop) -> None:
     for change in ({}, {"values": {"host": "db", "password": "rotated"}, "generate": {}}):
         shop.local([BINDING | change])
         login = shop.delivered["shop-db"]
-        assert shop.runs([])["warnings"] == []
+        assert run("vault_secrets", kubeconfig=shop.kubeconfig, vault=shop.settings, set="")["warnings"] == []  # as rotate.yml does
         assert login.items() < shop.in_vault["shop-db"].items()
+        assert shop.delivered == {"shop-db": login}
     shop.write("shop-db", **shop.in_vault["shop-db"] | {"password": "by hand"})
     assert "rotate.yml" in shop.runs([])["warnings"][0]
     assert shop.in_vault["shop-db"]["password"] == "rotated"
@@ -224,7 +225,7 @@ def test_the_playbook_sets_a_value_without_a_cluster_and_the_role_delivers_it(sh
 
     def play(*arguments: Any, **extra: Any) -> None:
         secret_id = shop.server.post(f"auth/approle/role/{role}/secret-id")["data"]["secret_id"]
-        extra |= {"secrets_provider": "vault", "secrets_vault": shop.settings}
+        extra |= {"secrets_provider": "vault", "secrets_vault": shop.settings, "promotion_signer": {"transit_key": "key", "vault": "{{ secrets_vault }}"}}
         done = ansible_playbook(*arguments, "-vvvv", "--diff", extra=extra, environ={"VAULT_SECRET_ID": secret_id, "SLIPWAY_OUTPUT": "ansible"})
         assert done.returncode == 0, done.stdout[-3000:]
         assert not [each for each in ("planted", secret_id, "hvs.", *(each["value"] for each in shop.in_vault.values())) if each in done.stdout]
