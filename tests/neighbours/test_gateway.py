@@ -187,7 +187,9 @@ def test_the_service_and_the_pages_answer_through_the_teams_gateway(guest: Guest
 
 
 def test_the_other_playbooks_need_no_gateway_of_ours(guest: Guest) -> None:
-    assert "neither counted nor traced" in guest.run("playbooks/verify.yml")
+    shown = guest.run("playbooks/verify.yml")
+    assert "PASS rollout" in shown
+    assert "its pods have metrics; 20 requests were answered; its logs are stored" in shown
     assert f"shop.guest.localhost:{guest.port}" in guest.run("certificates.yml")
     assert "shop" in guest.run("playbooks/status.yml")
 
