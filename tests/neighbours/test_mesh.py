@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import socket
 import subprocess
 import tarfile
 import time
@@ -23,8 +24,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, mesh
 from ansible_collections.slipway.platform.plugins.module_utils._kind.engine import IMPORT, Engine
 from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
+from support import login
+from support.acme import free_ports
 from support.load import load
 from support.playbooks import ansible_playbook
+from support.tree import CHECKOUT
 
 pytestmark = [
     pytest.mark.in_order,
@@ -78,10 +82,14 @@ def counted():
 
 @contextmanager
 def users(world, counted, change):
-    """Send ten requests a second through the gateway and herald to hello."""
-    with load(world.result("release")["services"]["herald"]["url"], world.result("ingress")["ca_file"], "--rate", "10") as seen:
+    """Send ten requests a second through the gateway and herald to hello. Those that fail before the change show a machine that is too busy."""
+    way = (world.result("release")["services"]["herald"]["url"], world.result("ingress")["ca_file"], "--rate", "10")
+    with load(*way) as before:
+        time.sleep(10)
+    with load(*way) as seen:
         yield
     counted[change] = {key: seen[key] for key in ("requests", "failed", "first_failures")} | {"load_average": round(os.getloadavg()[1], 1)}
+    counted[change]["before"] = f"{before['failed']} of {before['requests']} failed"
     (world.state / "mesh-requests.json").write_text(json.dumps(counted, indent=1))
 
 
@@ -200,6 +208,29 @@ def test_a_canary_a_migration_and_a_scheduled_job_work_in_the_mesh(world, on, co
     eventually(lambda: ended("cron") == {True})
 
 
+def test_the_login_guards_a_service_in_the_mesh(world, on, tmp_path, monkeypatch):
+    resolve, page = socket.getaddrinfo, f"https://porter.localhost:{world.result('ingress')['https_port']}/"
+    monkeypatch.setattr(socket, "getaddrinfo", lambda host, *more, **options: resolve(re.sub(r".*\.localhost", "127.0.0.1", host), *more, **options))
+    porter = yaml.safe_load((CHECKOUT / "examples/herald/score.yaml").read_text())
+    porter["metadata"] = {"name": "porter", "slipway": {"login": ["shop"]}}
+    porter["containers"]["herald"]["image"] = world.result("release")["services"]["herald"]["image"]
+    (tmp_path / "score.yaml").write_text(yaml.safe_dump(porter))
+    (tmp_path / "secret").touch(0o600)
+    (tmp_path / "secret").write_text("planted-secret")
+    address, people = f"{network.node_address(run.connect(world.kubeconfig))}:{free_ports(1)[0]}", {"dana": ["shop"], "gus": []}
+    with login.running(tmp_path / "login", address, people, {"services": {"secret": "planted-secret", "redirects": [f"{page}oauth2/callback"]}}) as company:
+        provider = {"issuer_url": company.issuer, "client_id": login.CLIENT, "ca_file": str(company.ca_file)}
+        inventory = {
+            "slipway_login": provider | {"services_client_id": "services", "services_secret": "company-login"},
+            "slipway_secrets": [{"name": "company-login", "file": str(tmp_path / "secret")}],
+            "slipway_services": [*SERVICES, {"name": "porter", "source": str(tmp_path), "replicas": 1}],
+        }
+        world.succeed("site.yml", "--tags", "ingress,secrets,release", **inventory, **on)
+        assert "porter" in inside(world)
+        browsers = {person: login.Browser(Path(world.result("ingress")["ca_file"]), company.ca_file) for person in people}
+        assert {person: browser.log_in(page, person).status for person, browser in browsers.items()} == {"dana": 200, "gus": 403}
+
+
 def test_a_gateway_outside_the_mesh_reaches_only_the_routed_port(world, on):
     """As behind a load balancer of AWS, or OpenShift's router."""
     world.succeed("site.yml", "--tags", "release", release_mesh={"mode": "strict", "members": {"observability": "metrics"}}, **on)
@@ -240,7 +271,7 @@ def test_a_rollback_into_the_mesh_stays_open_to_a_gateway_that_has_left(world, c
 def test_the_environment_works_without_istio(world):
     helm = fetch.place("helm", _artifacts.cache_dir()) / "helm"
     subprocess.run([helm, "--kubeconfig", world.kubeconfig, "uninstall", "--wait", "--namespace", "istio-system", *reversed(CHARTS)], check=True)
-    world.succeed("site.yml", "--tags", "charts")
+    world.succeed("site.yml", "--tags", "charts,ingress,secrets")
     world.succeed("playbooks/run.yml", service="herald", command=f'{PYTHON[0]} -c "{CALL}"')
 
 
