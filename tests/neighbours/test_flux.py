@@ -115,7 +115,7 @@ def test_the_inventory_points_flux_at_the_tree(world, flux):
     flux.arrived()
     assert {each["spec"]["sourceRef"]["name"] for each in flux.parts().values()} == {"slipway-neighbours"}
     assert identities(world) == before
-    assert "slipway" not in {each["manager"] for each in deployment(world, "hello")["metadata"]["managedFields"]}
+    assert [each["manager"] for each in deployment(world, "hello")["metadata"]["managedFields"] if each["operation"] == "Apply"] == ["kustomize-controller"]
     until(lambda: "Hello" in answer(world, "hello") and answer(world, "herald"), "the answers of both services")
     assert " changed=0 " in world.succeed(*POINT, **flux.settings())
 
@@ -194,7 +194,7 @@ def test_a_promotion_is_a_commit_that_arrives_and_a_revert_goes_back(world, flux
 
     flux.git("revert", "--no-edit", "HEAD")
     flux.push()
-    assert "the commit was reverted" in world.succeed("playbooks/verify.yml", "-e", "rollout=false", "-e", "service=hello", **flux.settings())
+    assert "the commit was reverted" in world.succeed("playbooks/verify.yml", "-e", "rollout=false", "-e", "service=hello", **settings)
     assert template(world, "hello") == old
     assert "hello: not as intended" in status()
 
