@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inventory with all neighbours passes the first check, and asks for each maker's chart."""
+"""The inventory with all neighbours passes the first check, and asks for each maker's chart. Common slips in it do not."""
 
 from __future__ import annotations
 
@@ -9,8 +9,13 @@ import re
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._charts.makers import CHARTS
+from ansible_collections.slipway.platform.plugins.module_utils._environment import charts, dns, gateway, secrets, velero
+from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
+from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
+from support.inventories import of_folder
 from support.playbooks import ansible_playbook
-from support.tree import CHECKOUT
+from support.tree import CHECKOUT, load_yaml
 
 EXAMPLE, PAGE = CHECKOUT / "examples/neighbours", CHECKOUT / "docs/neighbours.md"
 
@@ -30,3 +35,35 @@ def test_the_example_passes_the_first_check_and_has_every_chart(tmp_path):
 
 def test_the_page_names_every_chart():
     assert set(re.findall("`([^`]+)`", next(line for line in PAGE.read_text().splitlines() if line.startswith("The names are")))) == set(CHARTS)
+
+
+def changed(**given) -> Environment:
+    settings = load_yaml(EXAMPLE / "group_vars/all.yml")
+    settings |= {name: settings[name] | value if isinstance(value, dict) else value for name, value in given.items()}
+    return Environment(Settings.read(settings.get), Results({}))
+
+
+@pytest.mark.parametrize(
+    ("given", "told"),
+    [
+        ({"secrets_vault": {"path": "secret/data/slipway/prod"}}, "write only the folders after that"),
+        ({"slipway_charts": [{"name": "flager", "values": {}}]}, "write the name flagger"),
+        ({"slipway_charts": [{"name": "a", "chart": "shop/a", "repository": "https://example.com", "version": "1.0.0"}]}, "without the part before /"),
+        ({"slipway_backups": {"velero": None}}, "write velero: {}"),
+        ({"ingress_dns": {"hosted_by": "route53"}}, "aws for Route 53"),
+        ({"ingress_gateway": {"features": ["HTTPRoute", "GRPCRoute", "HTTPRouteRequestTimout"]}}, "write HTTPRouteRequestTimeout"),
+    ],
+)
+def test_a_slip_is_named_with_its_correction(given, told):
+    found = changed(**given)
+    said = [*secrets.mistakes(found), *charts.mistakes(found), *velero.mistakes(found), *dns.mistakes(found, []), *gateway.mistakes(found.settings)]
+    assert [told in each for each in said] == [True], said
+
+
+def test_a_namespace_of_vault_is_none_of_kubernetes():
+    assert not of_folder(EXAMPLE, {"secrets_vault": {"address": "https://vault.example.com", "namespace": "admin/Team_A/"}}).mistakes
+
+
+def test_a_mirror_in_an_oci_registry_becomes_the_address_of_the_chart():
+    (flux,) = [each for each in charts.wanted(changed(slipway_charts=[{"name": "flux", "repository": "oci://example.com/charts/"}])) if each["name"] == "flux"]
+    assert (flux["chart"], flux["version"], flux.get("repository")) == ("oci://example.com/charts/flux2", CHARTS["flux"].version, None)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._charts import makers
-from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean, nearest
 from ansible_collections.slipway.platform.plugins.module_utils._environment import dns, flagger, gitops, mesh, velero
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
@@ -33,7 +33,7 @@ def wanted(environment: Environment) -> list[dict[str, Any]]:
     items = [_changed(item, changes.get(name, {})) for name, item in asked.items()] + [_pulled(settings, item) for item in own(environment)]
     return [
         {key: item[key] for key in item if key != "install"} | {"namespace": item.get("namespace") or default, "chart": _reference(settings, item)}
-        for item in items
+        for item in map(_in_registry, items)
         if item.get("install") is not False
     ]
 
@@ -74,6 +74,14 @@ def mistakes(environment: Environment) -> Iterator[str]:
         if place in seen:
             yield f"{where}: another chart has the same name: write a name of its own"
         seen.add(place)
+
+
+def _in_registry(item: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Helm takes an OCI registry only as a part of the chart's address."""
+    repository = str(item.get("repository") or "")
+    if not repository.startswith("oci://"):
+        return item
+    return {key: item[key] for key in item if key != "repository"} | {"chart": f"{repository.rstrip('/')}/{item.get('chart')}"}
 
 
 def _pulled(settings: Settings, item: Mapping[str, Any]) -> dict[str, Any]:
@@ -127,6 +135,10 @@ def _form(item: Mapping[str, Any]) -> Iterator[str]:
         yield "install: write true or false, without quotes"
     if not item.get("chart") and str(item.get("name")) in makers.CHARTS:
         yield "chart is missing, and no option of this environment asks for a chart of this name: switch the option on (docs/neighbours.md), or write a chart"
+    elif not item.get("chart") and (near := nearest(str(item.get("name")), makers.CHARTS)):
+        yield f"chart is missing; to change the chart of an option, write the name {near}"
+    elif "/" in str(item.get("chart")) and str(item.get("repository")).startswith("http") and "://" not in str(item["chart"]):
+        yield "chart: write only its name in the repository, without the part before /"
     elif not item.get("chart"):
         yield "chart is missing: write a folder of your project, an address such as oci://registry.example.org/cache, or a name and its repository"
     if not isinstance(item.get("values") or {}, Mapping):

@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._dns import instances, registry
+from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import values
@@ -19,6 +20,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._terminal import 
 NAME = "external-dns"
 """Of the provider, the release and the service account."""
 _PROVIDERS = ("slipway", NAME)
+_HOSTS = (
+    *("akamai", "alibabacloud", "aws", "aws-sd", "azure", "azure-dns", "azure-private-dns", "civo", "cloudflare", "coredns", "dnsimple", "exoscale"),
+    *("gandi", "godaddy", "google", "inmemory", "linode", "ns1", "oci", "ovh", "pdns", "pihole", "plural", "rfc2136", "scaleway", "skydns", "transip"),
+    "webhook",
+)
+"""The providers of external-dns 0.21. Others plug in as webhook."""
 _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9._/-]{0,127}")
 _OF_MARKS = ("registry", "txtOwnerId", "txtPrefix", "txtSuffix")
 
@@ -118,7 +125,9 @@ def _shares_gateway(settings: Settings) -> bool:
 
 
 def _words(given: Mapping[str, Any]) -> Iterator[str]:
-    for key, example in (("owner", "shop-prod"), ("hosted_by", "cloudflare"), ("zone", "example.com"), ("zone_id", "Z0123456789ABCDEFGHIJ")):
+    if (host := str(given.get("hosted_by") or "aws")) not in _HOSTS:
+        yield f"ingress_dns.hosted_by is {printable(host)}: write a provider of external-dns, such as aws for Route 53; {did_you_mean(host, _HOSTS)}"
+    for key, example in (("owner", "shop-prod"), ("zone", "example.com"), ("zone_id", "Z0123456789ABCDEFGHIJ")):
         if given.get(key) and not _WORD.fullmatch(str(given[key])):
             yield f"ingress_dns.{key} is {printable(str(given[key]))}: write at most 128 letters, digits and . _ / -, such as {example}"
 
@@ -146,6 +155,8 @@ def _targets(settings: Settings) -> Iterator[str]:
     if _shares_gateway(settings):
         if targets:
             yield "ingress_dns.targets: the names lead to the address of your Gateway: leave it out, or annotate the Gateway (docs/external-dns.md)"
+    elif isinstance(targets, list) and any("," in str(each) for each in targets):
+        yield "ingress_dns.targets: write each address as an item of its own, such as [203.0.113.7, 203.0.113.8]"
     elif not targets or not isinstance(targets, list):
         yield "ingress_dns.targets: the gateway does not know its public address: write a list with it, such as [203.0.113.7] or [lb.example.com]"
     else:

@@ -50,6 +50,8 @@ def namespace(settings: Settings) -> str:
 def mistakes(environment: Environment) -> Iterator[str]:
     settings, given = environment.settings, _given(environment.settings)
     if given is None:
+        if settings.slipway_backups.get("velero", {}) is None:
+            yield f"{_NAME} has no value, so Velero would save nothing: write velero: {{}}, or remove the line"
         return
     store = given.get("store") or settings.slipway_backups.get("store")
     if settings.shares_cluster and isinstance(store, Mapping) and store.get("bucket") and not store.get("credentials"):

@@ -12,8 +12,9 @@ import re
 import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from string import punctuation
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._flagger.place import TESTER, Place
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
@@ -144,7 +145,7 @@ class Analysis:
         host = urlsplit(self.strategy.url).hostname
         way = ["--connect-to", f"::{self.place.gateway_address}"] if self.place.gateway_address else []
         options = ["--silent", "--show-error", "--insecure", "--globoff", "--max-time", str(self.strategy.smoke.timeout), "--write-out", "%{http_code}"]
-        curl = shlex.join(["curl", *options, *way, "--header", f"{HEADER}: {NEXT}", f"https://{host}{request.path}"])
+        curl = shlex.join(["curl", *options, *way, "--header", f"{HEADER}: {NEXT}", f"https://{host}{quote(request.path, safe=punctuation)}"])
         wanted = f"*{shlex.quote(request.contains)}*{request.status}" if request.contains else f"*{request.status}"
         return f'answer=$({curl}) && [[ $answer == {wanted} ]] || {{ tail -c 300 <<< "$answer"; false; }}'
 

@@ -83,6 +83,9 @@ class _Service:
         yield from self._analysis.losses()
         for route in (each for each in self._routes if each not in self._divided):
             yield f"a Canary has a single rule for all hosts, so the route {route['metadata']['name']} gets a new version only when its rollout has ended"
+        for request in self._analysis.strategy.smoke.requests:
+            if (way := self._route_to(request.path)) and way not in self._divided:
+                yield f"the smoke test {request.path} takes the route {way['metadata']['name']}, so it asks the old version"
         for port in self._lost_ports:
             yield f"Flagger removes the port {port['name']} from its Service"
         if processes := sorted({process_of(each) for each in self._own("Deployment", "CronJob")} - {""}):
@@ -124,6 +127,12 @@ class _Service:
         alike = {(_host(each), _path(each)): each for each in self._routes if _rest(each) == _rest(first)}
         paths = [path for host, path in alike if host == _host(first)]
         return [route for (host, path), route in alike.items() if path in paths and all((host, each) in alike for each in paths)]
+
+    def _route_to(self, path: str) -> Object | None:
+        """Return the route that gets a request to the service's own host."""
+        asked = f"{path.partition('?')[0]}/"
+        fitting = [each for each in self._routes if _host(each) == _host(self._routes[0]) and asked.startswith(f"{_path(each).rstrip('/')}/")]
+        return max(fitting, key=lambda each: len(_path(each)), default=None)
 
     @cached_property
     def _port(self) -> Object:

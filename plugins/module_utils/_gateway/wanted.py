@@ -9,10 +9,16 @@ from dataclasses import dataclass, field
 from ipaddress import ip_network
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import distance
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import values
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
 
 SETTING = "ingress_gateway"
+CORE = "HTTPRoute"
+"""A feature of a GatewayClass. It includes weights, and matches of paths and headers."""
+TIMEOUT = "HTTPRouteRequestTimeout"
+# The cookie of a canary is a response header that depends on the backend. The API has no name for that, but one for each half of it.
+COOKIE = ("HTTPRouteResponseHeaderModification", "HTTPRouteBackendRequestHeaderModification")
 
 
 @dataclass(frozen=True)
@@ -64,7 +70,14 @@ def mistakes(given: Mapping[str, Any]) -> Iterator[str]:
     for key, value in pods["labels"].items() if isinstance(pods.get("labels"), Mapping) else ():
         if fault := values.label_key(str(key)) or values.label_value(str(value)):
             yield f"{SETTING}.pods.labels: {fault}"
+    for name in map(str, given["features"]) if isinstance(given.get("features"), list) else ():
+        # The API gains features, so only a near miss of one that matters is a mistake.
+        yield from (f"{SETTING}.features has {printable(name)}: write {each}" for each in (CORE, TIMEOUT, *COOKIE) if _is_typo(name, each))
     yield from _networks(given["cidrs"]) if isinstance(given.get("cidrs"), list) else ()
+
+
+def _is_typo(name: str, feature: str) -> bool:
+    return name != feature and distance(name.lower(), feature.lower()) < 2
 
 
 def _networks(cidrs: list[Any]) -> Iterator[str]:

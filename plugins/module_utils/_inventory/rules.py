@@ -50,7 +50,7 @@ def _months(text: str) -> Fault | None:
 _VALUES: Mapping[str, Rule] = {
     r"slipway_services\.(host|hosts\.\*)": values.host,
     **{rf"slipway_services\.cron\.\*\.{key}": rule for key, rule in schedule.RULES.items()},
-    r".*[._]namespaces|(?!slipway_charts)[\w.]+\.namespace": values.label_name,
+    r".*[._]namespaces|(?!slipway_charts)[\w.]+(?<!vault)\.namespace": values.label_name,
     r"\w+_storage_class|slipway_secrets\.(name|deliver\.secret)|slipway_resources\.secrets\.\*|slipway_login\.services_secret": values.object_name,
     r".*\.labels\.\*|kind_nodes\.zone|eks_nodegroups\.taints\.value": values.label_value,
     r"ingress_topology_key|eks_nodegroups\.taints\.key": values.label_key,

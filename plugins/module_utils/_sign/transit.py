@@ -44,9 +44,9 @@ class TransitKey:
 
 
 def load(settings: Settings, key: str, name: str = "", version: int | None = None) -> TransitKey:
-    """Load a signer by ``<key>`` or ``<mount>/<key>``, by default in its newest version. Raise ``InvalidInput`` if the key has another type."""
+    """Load a signer by ``<key>``, ``<mount>/<key>`` or ``<mount>/keys/<key>``, by default in its newest version. Raise ``InvalidInput`` for another type."""
     mount, _, key = folders(key, "transit_key").rpartition("/")
-    mount, vault = mount or "transit", Vault(settings)
+    mount, vault = mount.removesuffix("/keys") or "transit", Vault(settings)
     path, what = f"{mount}/keys/{key}", f"the Transit key {mount}/{key}"
     answer = vault.request("GET", path)
     if answer.status == 404 and "errors" in answer.body:

@@ -76,11 +76,14 @@ def read(value: Any, default_path: str = "", where: str = NAME) -> Settings:
         if isinstance(level, Mapping) and (credentials := sorted(level.keys() & {"token", "secret_id", "jwt"})):
             raise InvalidInput(f"{where} takes no {credentials[0]}: name its place as login.variable or login.file (docs/vault.md)")
     given = known(value, VARIABLE, where)
+    mount = folders(given["mount"], f"{where}.mount") or Settings.mount
+    if f"{given['path'].strip('/')}/".startswith(f"{mount}/data/"):
+        raise InvalidInput(f"{where}.path begins with {mount}/data, as in a policy: write only the folders after that")
     return Settings(
         address=_address(given["address"], f"{where}.address"),
         ca_file=_file(given["ca_file"]),
         namespace=folders(given["namespace"], f"{where}.namespace"),
-        mount=folders(given["mount"], f"{where}.mount") or Settings.mount,
+        mount=mount,
         path=folders(given["path"] or default_path, f"{where}.path"),
         login=_login(given["login"], f"{where}.login"),
         where=where,

@@ -224,3 +224,11 @@ def test_a_version_is_rejected_only_once_flagger_has_seen_it(phase: str, image: 
     )
     canary = {"status": {"phase": phase, "lastTransitionTime": f"2026-12-01T10:00:0{second}Z"}}
     assert primaries.progress(target, primary, canary)["state"] == state
+
+
+def test_a_smoke_test_has_a_valid_address_and_is_named_if_it_misses_the_new_version(tmp_path: Path) -> None:
+    ports, admin = WEB | {"admin": {"port": 81, "targetPort": 81}}, ROOT | {"path": "/admin", "port": "admin"}
+    smoke = {"requests": [{"path": path} for path in ("/find?q=a b&c=%20ä", "/admin/health", "/administration")]}
+    _, found = carried(tmp_path, ROOT, admin, ports=ports, smoke=smoke)
+    assert "/find?q=a%20b&c=%20%C3%A4" in one(found, "Canary")["analysis"]["webhooks"][0]["metadata"]["cmd"]
+    assert [each.split()[5] for each in found.warnings if "asks the old version" in each] == ["/admin/health"]
