@@ -31,8 +31,15 @@ WRITE = ("site.yml", "--tags", "release")
 POINT = ("site.yml", "--tags", "charts,release")
 
 
+def forget_ledger(world) -> None:
+    """Remove the ledger's copy from the registry, which outlasts the cluster: its key exists only in one run of these tests."""
+    for tag in (world.state / "registry/data").glob("docker/registry/v2/repositories/*/_manifests/tags/ledger-neighbours-*"):
+        shutil.rmtree(tag)
+
+
 @pytest.fixture(scope="module")
 def flux(world, tmp_path_factory):
+    forget_ledger(world)
     store = Store(world.client, "kube-system", "neighbours")
     before, kept = store.read(), tmp_path_factory.mktemp("state")
     shutil.copytree(world.state / "services", kept / "services")
@@ -51,6 +58,7 @@ def flux(world, tmp_path_factory):
         shutil.copytree(kept / "services", world.state / "services")
         for name in ("ledger.jsonl", "plan.json", "results/charts_result.json"):
             (world.state / name).unlink(missing_ok=True)
+        forget_ledger(world)
         world.succeed(*WRITE)
 
 
