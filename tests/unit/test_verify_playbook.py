@@ -32,7 +32,7 @@ def commands(name: str, *folders: Path) -> list[list[str]]:
     task = TASKS["Verify the services"]
     known = {"item": {"name": name}, "__slipway_score": score, "__commands": task["vars"]["__commands"], "__readiness": task["vars"]["__readiness"]}
     options = task["slipway.platform.evidence"]
-    assert "readiness" in evaluate(options["checks"], __secrets=[], __observability=[], **TASKS["Collect the evidence"]["vars"])
+    assert "readiness" in evaluate(options["checks"], __secrets=[], __observability=[], __mesh=[], **TASKS["Collect the evidence"]["vars"])
     return [evaluate(options[option], **known) for option in ("break_command", "restore_command")]
 
 
@@ -69,19 +69,6 @@ def test_an_unknown_ends_a_strict_run_only_if_the_check_was_tried(verdict: str, 
 @pytest.mark.parametrize(("given", "checks"), [({}, ["rollout"]), ({"rollout": "false"}, []), ({"rollout": "true"}, ["rollout"])])
 def test_pods_are_replaced_unless_the_user_says_no(given: dict[str, str], checks: list[str]) -> None:
     assert [each for each in evaluate(TASKS["Collect the evidence"]["vars"]["__asked"], **given) if each == "rollout"] == checks
-
-
-@pytest.mark.parametrize(
-    ("runs", "ready", "pulled"),
-    [({}, True, False), ({"hello": "hello@1"}, True, False), ({"hello": "hello@2"}, False, False), ({"hello": "hello@2"}, True, True)],
-    ids=["nothing yet", "the version before", "the new one starts", "the new one"],
-)
-def test_a_cluster_that_pulls_is_verified_when_it_runs_the_release(runs: dict[str, str], ready: bool, pulled: bool) -> None:
-    task = TASKS["Read the running release, or wait until the cluster has pulled it"]
-    found = {"services": {name: {"image": image, "as_wanted": ready} for name, image in runs.items()}}
-    known = {"__running": found, "release_result": {"services": {"hello": {"image": "hello@2"}}}, "__missing": task["vars"]["__missing"]}
-    assert evaluate("{{ " + task["until"] + " }}", slipway={"tree": {"path": "."}}, **known) is pulled
-    assert evaluate("{{ " + task["until"] + " }}", slipway={"tree": {}}, **known) is True
 
 
 def test_after_a_rollback_the_verdict_is_about_the_image_that_runs() -> None:

@@ -207,11 +207,11 @@ STARTERS = {
     "_sleep": "admission.NOTHING",
     "_k8s": "copies of the release's pods, and dry runs",
     "_evidence": "dry runs, the release's image, and a namespace of its own",
-    **dict.fromkeys(("_backup/drill", "_backup/postgres", "_kind", "_servers"), "other namespaces"),
+    **dict.fromkeys(("_backup/drill", "_backup/postgres", "_environment/velero.py", "_kind", "_servers"), "other namespaces"),
 }
 
 
 def test_code_that_makes_pods_says_how_their_images_are_admitted():
     making = (path.relative_to(CORE).as_posix() for path in CORE.rglob("*.py") if re.search(r'"(initC|ephemeralC|c)ontainers": \[', path.read_text()))
-    unknown = [name for name in making if not name.startswith(tuple(f"{package}/" for package in STARTERS))]
+    unknown = [name for name in making if not f"{name}/".startswith(tuple(f"{package}/" for package in STARTERS))]
     assert not unknown, f"{', '.join(unknown)}: an image beside the services belongs in HELPERS of _environment/admission.py; then add a line to STARTERS"
