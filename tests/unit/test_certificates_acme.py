@@ -41,7 +41,7 @@ def collection(folder: Path) -> Path:
     for path in (CHECKOUT / "roles/ingress").iterdir():
         if path.name != "tasks":
             (tasks.parent / path.name).symlink_to(path)
-    for path in (CHECKOUT / "roles/ingress/tasks").iterdir():
+    for path in (CHECKOUT / "roles/ingress/tasks").glob("*.yml"):
         content = load_yaml(path)
         if path.name == "local.yml":
             content = [task for task in content if not any(module in task for module in NEEDS_A_MACHINE)]

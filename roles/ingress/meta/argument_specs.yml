@@ -10,7 +10,7 @@ argument_specs:
         type: str
         description: >-
           Type of gateway. V(local) is Traefik in the cluster; V(aws) is an Application Load Balancer, created by EKS Auto Mode or the AWS Load Balancer
-          Controller; V(openshift) is the router that every OpenShift cluster has, and V(existing) is your own Gateway, in O(ingress_gateway).
+          Controller; V(openshift) is the router that every OpenShift cluster has, and V(existing) is your own Gateway, in C(ingress_gateway).
           For these two, the role creates nothing.
         choices: [local, aws, openshift, existing]
         default: local
