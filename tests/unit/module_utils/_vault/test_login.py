@@ -56,7 +56,7 @@ def test_approle_logs_in_again_in_mid_run(shop: Shop, monkeypatch: pytest.Monkey
     monkeypatch.delenv("VAULT_TOKEN")
     monkeypatch.setenv("VAULT_ROLE_ID", shop.server.send("GET", f"auth/approle/role/{name}/role-id").json()["data"]["role_id"])
     shop.more["login"] = {"method": "approle", "file": str(file)}
-    assert f"write {file}" in shop.refusal()
+    assert ("login.file" in (said := shop.refusal()), str(file) in said) == (True, False), "a token may stand in place of the file"
     file.write_text("planted-wrong-id\n")
     file.chmod(0o644)
     assert "chmod 600" in shop.refusal()
