@@ -222,7 +222,8 @@ def _traffic(client: Client, params: Mapping[str, Any], monitoring: Metrics | No
 
 def _has_gateway(params: Mapping[str, Any]) -> bool:
     """Tell whether the metrics should have the gateway's figures. AWS' load balancer, OpenShift's router and a team's own gateway give them none."""
-    return any(target["job"] == GATEWAY for target in params["monitoring"].get("targets") or ())
+    jobs = [target["job"] for target in params["monitoring"].get("targets") or ()]
+    return GATEWAY in jobs or not (jobs or params["monitoring"].get("balanced"))  # without a list it is unknown, and a version must not pass unjudged
 
 
 def _load(ca_file: Path | None, strategy: Strategy) -> AbstractContextManager[object]:
