@@ -20,7 +20,7 @@ from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
 
 HERE = Path(__file__).parent
-# One module, so that Kubernetes' libraries are compiled once. Flagger needs older ones.
+# These programs share a Go module, so Kubernetes' libraries compile once. Flagger needs older libraries, and has its own module.
 PROGRAMS = {
     "source-controller": "github.com/fluxcd/source-controller",
     "kustomize-controller": "github.com/fluxcd/kustomize-controller",

@@ -13,9 +13,9 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils import _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
 
 KUSTOMIZATION = "kustomization.yaml"
-SERVICE_LABEL = "app.kubernetes.io/name"
 
 
 def arrange(manifests: Sequence[Object]) -> dict[str, str]:
@@ -40,10 +40,6 @@ def folder(name: str, files: Mapping[str, Sequence[Object]]) -> dict[str, str]:
 
 def documents(objects: Iterable[Mapping[str, Any]]) -> str:
     return "---\n".join(map(_yaml.portable, objects))
-
-
-def service_of(manifest: Object) -> str:
-    return str((manifest["metadata"].get("labels") or {}).get(SERVICE_LABEL, ""))
 
 
 def _kustomization(resources: Sequence[str]) -> str:

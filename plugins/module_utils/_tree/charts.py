@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import FLUX_TREE, HELM_RELEASE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._tree import arrange, flux
 from ansible_collections.slipway.platform.plugins.module_utils._tree.folder import Change
 from ansible_collections.slipway.platform.plugins.module_utils._tree.pullers import KEPT_BY_FLUX, Puller
@@ -54,8 +55,8 @@ def check(charts: Sequence[Chart], encrypted: Sequence[str]) -> list[str]:
 def callers(manifests: Sequence[Object], charts: Sequence[Chart]) -> set[str]:
     """Return the services that migrate, and name a Service in the namespace of a chart."""
     called = re.compile(rf"\w\.(?:{'|'.join(re.escape(chart['namespace']) for chart in charts)})(?![\w-])")
-    migrating = {arrange.service_of(each) for each in manifests if charts and each["kind"] == "Job"}
-    return {arrange.service_of(each) for each in manifests if arrange.service_of(each) in migrating and called.search(json.dumps(each).replace("\\n", " "))}
+    migrating = {service_of(each) for each in manifests if charts and each["kind"] == "Job"}
+    return {service_of(each) for each in manifests if service_of(each) in migrating and called.search(json.dumps(each).replace("\\n", " "))}
 
 
 def left(found: Sequence[Change]) -> Iterator[str]:

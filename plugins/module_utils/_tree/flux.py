@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import FLUX_TREE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import NAME
 from ansible_collections.slipway.platform.plugins.module_utils._tree import arrange
 from ansible_collections.slipway.platform.plugins.module_utils._tree.pullers import FIRST, KEPT_BY_FLUX, THEN, Puller
 
@@ -37,7 +38,7 @@ def once(puller: Puller) -> list[Object]:
     Kustomizations of these two names have applied all workloads of earlier trees. Flux would delete those if one of them pruned, or left this file.
     """
     others = "|".join(kind for kind in (*FIRST, *THEN) if kind != "Namespace")
-    first = _kustomization(puller, "-first", "", prune=False, patches=_without({"kind": others}, {"labelSelector": arrange.SERVICE_LABEL}))
+    first = _kustomization(puller, "-first", "", prune=False, patches=_without({"kind": others}, {"labelSelector": NAME}))
     return [*([_repository(puller)] if puller.has_own_source else []), first, _kustomization(puller, "", ENTRY, prune=False)]
 
 
@@ -46,7 +47,7 @@ def files(puller: Puller, services: Sequence[str], charts: bool, after_charts: C
     # An earlier flux.yaml that comes back must not take the services with it.
     listing = _kustomization(puller, "-parts", PARTS)
     listing["metadata"]["annotations"] = dict(KEPT_BY_FLUX)
-    parts = [_kustomization(puller, "-namespace", "", wait=True, patches=_without({"kind": "Namespace"}, {"labelSelector": arrange.SERVICE_LABEL}))]
+    parts = [_kustomization(puller, "-namespace", "", wait=True, patches=_without({"kind": "Namespace"}, {"labelSelector": NAME}))]
     parts += [_kustomization(puller, "-charts", CHARTS, wait=True)] if charts else []
     for service in services:
         before = _after(puller, "-namespace", *(["-charts"] if service in after_charts else []))

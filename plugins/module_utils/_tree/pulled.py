@@ -11,7 +11,8 @@ from datetime import datetime
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, FLUX_OWNER, KUSTOMIZATION, Object
-from ansible_collections.slipway.platform.plugins.module_utils._tree import arrange, flux
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._tree import flux
 from ansible_collections.slipway.platform.plugins.module_utils._tree.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._tree.sync import REPOSITORY
 
@@ -69,7 +70,7 @@ class Pulled:
     def failed_migration(self, service: str) -> str:
         """Return the name of the service's Job, if it belongs to the fetched commit and has failed."""
         first = self.parts.get(self.chain(service)[-2], {}).get("status") or {}
-        jobs = [each for each in self.jobs if arrange.service_of(each) == service and _condition(each, "Failed").get("status") == "True"]
+        jobs = [each for each in self.jobs if service_of(each) == service and _condition(each, "Failed").get("status") == "True"]
         return jobs[0]["metadata"]["name"] if jobs and _commit(first.get("lastAttemptedRevision")) == self.fetched else ""
 
     def obstacle(self, service: str) -> tuple[Verdict, str]:

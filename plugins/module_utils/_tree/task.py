@@ -25,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.client impor
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import flatten, plain
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import read_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._score.deployment import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
@@ -140,7 +141,7 @@ def _for_controller(puller: Puller, manifests: Sequence[Object], params: Mapping
     own = pullers.argocd(puller) if puller.controller == "argocd" else flux.once(puller) if puller.controller else []
     warnings = [*charts.check(wanted, encrypted), *credentials.check([*manifests, *own], encrypted)]
     if puller.controller == "flux":
-        services = sorted({arrange.service_of(each) for each in manifests} - {""})
+        services = sorted({service_of(each) for each in manifests} - {""})
         return flux.files(puller, services, bool(wanted), charts.callers(manifests, wanted)) | charts.files(puller, wanted), warnings
     lost = bool(own) and params["tree"]["repository"] != puller.repository
     return {"argocd.yaml": arrange.documents(own)} if own else {}, warnings + [_LOGIN_LEFT_OUT] * lost
