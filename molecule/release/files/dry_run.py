@@ -20,7 +20,7 @@ init_plugin_loader()  # for the templates of roles
 from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import pod_of  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import store  # noqa: E402
 from support import generated, inventories  # noqa: E402
 

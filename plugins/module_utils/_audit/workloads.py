@@ -8,8 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object, pod_of
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet", "Pod")
 

@@ -15,8 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import De
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._limits import ADMITTED, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress

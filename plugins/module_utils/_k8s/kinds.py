@@ -141,6 +141,15 @@ def wave(kind: Kind) -> int:
     return CONFIGURATION
 
 
+def pod_of(manifest: Object) -> Object | None:
+    """Return the pod or the pod template of an object, if it has one."""
+    if manifest["kind"] == "Pod":
+        return manifest
+    spec = manifest.get("spec") or {}
+    template = ((spec.get("jobTemplate") or {}).get("spec") or spec).get("template")
+    return template if isinstance(template, dict) else None
+
+
 def split_api_version(api_version: str) -> tuple[str, str]:
     """Split ``apps/v1`` into ``("apps", "v1")``. The core group is empty."""
     group, _, version = api_version.rpartition("/")

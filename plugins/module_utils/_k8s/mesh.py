@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Kind, Object, pod_of
 
 LABEL, AMBIENT = "istio.io/dataplane-mode", "ambient"
 TUNNEL = 15008
@@ -31,9 +31,7 @@ _KUBELET = ("169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128")
 
 def template(manifest: Object) -> Object | None:
     """Return the pod template of a workload that belongs in the mesh. A migration does not: it calls no service, and must not have its service's identity."""
-    spec = manifest.get("spec") or {} if manifest["kind"] in ("Deployment", "CronJob") else {}
-    found: Object | None = ((spec.get("jobTemplate") or {}).get("spec") or spec).get("template")
-    return found
+    return pod_of(manifest) if manifest["kind"] in ("Deployment", "CronJob") else None
 
 
 def labelled(pod: Mapping[str, Any]) -> bool:

@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import In
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.history import Revision
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import NAME
 
 _OURS = "app.kubernetes.io/managed-by=slipway"
@@ -104,15 +104,6 @@ def protected(revisions: Sequence[Revision]) -> list[Revision]:
 
 def _ends(item: Object) -> bool:
     return bool(item["metadata"].get("deletionTimestamp")) or (item.get("status") or {}).get("phase") in ("Succeeded", "Failed")
-
-
-def pod_of(manifest: Object) -> Object | None:
-    """Return the pod or the pod template of an object, if it has one."""
-    if manifest["kind"] == "Pod":
-        return manifest
-    spec = manifest.get("spec") or {}
-    template = ((spec.get("jobTemplate") or {}).get("spec") or spec).get("template")
-    return template if isinstance(template, dict) else None
 
 
 def _secrets(value: Any) -> Iterator[str]:

@@ -11,8 +11,7 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import listing
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest, Reference
 
 _KINDS = (

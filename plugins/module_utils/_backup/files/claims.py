@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.store imp
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object, pod_of
 
 CLAIM, POD = (BUILT_IN["", "v1", kind] for kind in ("PersistentVolumeClaim", "Pod"))
 PART = "slipway.platform/part"
@@ -57,7 +57,7 @@ def users(found: Sequence[Object], claim: str) -> list[User]:
 
 
 def _user(workload: Object, claim: str) -> Iterator[User]:
-    template, name = needs.pod_of(workload) or {}, workload["metadata"]["name"]
+    template, name = pod_of(workload) or {}, workload["metadata"]["name"]
     labels = (workload["spec"].get("selector") or {}).get("matchLabels") or {
         key: text for key, text in labels_of(template).items() if not _PASSING.fullmatch(key)
     }

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._score.service_info import Info, gather
 from ansible_collections.slipway.platform.plugins.module_utils._score.workload import Workload
 from kubernetes import client

@@ -13,7 +13,8 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._aws.estimate import options as estimate
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, parts, running
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import parts, running
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._rollout import measure
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.compose import Share, compose
 from ansible_collections.slipway.platform.plugins.module_utils._score import processes
@@ -45,7 +46,7 @@ def info(*items: Object) -> Info:
 
 
 def pod(rendered: Rendered, name: str) -> Object:
-    [found] = [each for m in rendered.definitions if m["metadata"]["name"] == name and (each := needs.pod_of(m))]
+    [found] = [each for m in rendered.definitions if m["metadata"]["name"] == name and (each := pod_of(m))]
     return found
 
 
@@ -93,7 +94,7 @@ def test_each_selector_finds_only_its_own_pods_and_each_pod_finds_what_it_mounts
     web, scratch = {"volumes": {"/data": {"source": "${resources.data}"}}}, {"data": {"type": "volume", "class": dice.choice(["shared", "ephemeral"])}}
     fill, proxy = {"image": ".", "before": {"web": {"ready": "complete"}}}, {"image": f"proxy@{DIGEST}"}
     rendered = render([item(tmp_path, slipway, web=web, resources=scratch, fill=fill, proxy=proxy)], settings={"shared_storage_class": "files"})
-    pods = {m["metadata"]["name"]: each for m in rendered.definitions if (each := needs.pod_of(m))}
+    pods = {m["metadata"]["name"]: each for m in rendered.definitions if (each := pod_of(m))}
     assert len(pods) == 5
     for m in rendered.definitions:
         if selector := m.get("spec", {}).get("podSelector") or m.get("spec", {}).get("selector"):
