@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real Flux pulls the tree. The tests follow each other, from a tree of an earlier release of Slipway to charts."""
+"""A real Flux pulls the tree. The tests follow each other, from a tree of an earlier release of Slipway to a promotion."""
 
 from __future__ import annotations
 
@@ -162,51 +162,6 @@ def test_services_go_and_come_by_commits_alone(world, flux):
     until(lambda: answer(world, "herald"), "an answer of herald")
 
 
-def candidate(world, label: str, signer: KeyFile) -> str:
-    """Push hello with another label, which makes another image without a build, and sign it for admission. Return its digest."""
-    result, digest = world.result("registry"), world.result("image")["images"]["hello"]["digest"]
-    with Registry.connect(result["host"], world.state / "tls/ca.crt", world.state / "registry/auth.json") as registry:
-        manifest = registry.manifest("hello", digest).json
-        config = json.loads(b"".join(registry.blob_chunks("hello", Descriptor.from_json(manifest["config"]))))
-        config["config"].setdefault("Labels", {})["candidate"] = label
-        blob = json.dumps(config).encode()
-        registry.upload_blob("hello", Digest.of(blob), blob)
-        body = json.dumps(manifest | {"config": manifest["config"] | {"digest": str(Digest.of(blob)), "size": len(blob)}}).encode()
-        registry.put_manifest("hello", label, body, "application/vnd.oci.image.manifest.v1+json")
-        cosign.sign(registry, "hello", registry.manifest("hello", label).descriptor, signer)
-    return str(Digest.of(body))
-
-
-def test_a_promotion_is_a_commit_that_arrives_and_a_revert_goes_back(world, flux, tmp_path):
-    signer, pem = ec.generate_private_key(ec.SECP256R1()), serialization.Encoding.PEM
-    (tmp_path / "ci.pub").write_bytes(signer.public_key().public_bytes(pem, serialization.PublicFormat.SubjectPublicKeyInfo))
-    (tmp_path / "ci.key").touch(0o600)
-    (tmp_path / "ci.key").write_bytes(signer.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
-    (tmp_path / "policy.yml").write_text("environment: neighbours\nkeys: {ci: ci.pub}\nrecords: {by: [ci]}\ngates: {}\n")
-    settings = flux.settings() | {"promotion_policy": str(tmp_path / "policy.yml"), "promotion_signer": {"name": "ci", "key_file": str(tmp_path / "ci.key")}}
-    old, built = template(world, "hello"), world.result("image")["images"]["hello"]["tag"]
-    version = f"v1.0.{int(flux.git('log', '-1', '--format=%ct'))}"  # the registry outlasts this test, and a version is given once
-    digest = candidate(world, f"{version}-rc.1", KeyFile("ci", signer))
-
-    def status(*arguments):
-        return " ".join(world.run("playbooks/status.yml", *arguments, **settings).stdout.split())
-
-    world.succeed("promote.yml", **settings, service="hello", version=version, candidate=f"{version}-rc.1")
-    assert f"hello: {version} is written, but not committed" in status()
-    flux.commit()
-    assert f"hello {version} {built} not yet herald {built} {built} yes hello: it is committed, but not pushed" in status()
-    flux.push()
-    assert re.search(rf"hello +{version} +{version} +yes", world.succeed("playbooks/verify.yml", "-e", "rollout=false", "-e", "service=hello", **settings))
-    assert template(world, "hello")["spec"]["containers"][0]["image"].endswith(digest)
-    assert " failed=0 " in status("-e", "strict=true")
-
-    flux.git("revert", "--no-edit", "HEAD")
-    flux.push()
-    assert "the commit was reverted" in world.succeed("playbooks/verify.yml", "-e", "rollout=false", "-e", "service=hello", **settings)
-    assert template(world, "hello") == old
-    assert "hello: not as intended" in status()
-
-
 @pytest.fixture
 def chart(tmp_path):
     """The item for a chart in a repository on loopback."""
@@ -250,3 +205,49 @@ def test_a_chart_becomes_a_helm_release_and_is_never_uninstalled(world, flux, ch
     until(lambda: "-charts" not in flux.parts(), "the Kustomization of the charts to go")
     assert (installed(), len(releases())) == (before, 2)
     kubectl(world, "delete", "namespace", "charts")
+
+
+def candidate(world, label: str, signer: KeyFile) -> str:
+    """Push hello with another label, which makes another image without a build, and sign it for admission. Return its digest."""
+    result, digest = world.result("registry"), world.result("image")["images"]["hello"]["digest"]
+    with Registry.connect(result["host"], world.state / "tls/ca.crt", world.state / "registry/auth.json") as registry:
+        manifest = registry.manifest("hello", digest).json
+        config = json.loads(b"".join(registry.blob_chunks("hello", Descriptor.from_json(manifest["config"]))))
+        config["config"].setdefault("Labels", {})["candidate"] = label
+        blob = json.dumps(config).encode()
+        registry.upload_blob("hello", Digest.of(blob), blob)
+        body = json.dumps(manifest | {"config": manifest["config"] | {"digest": str(Digest.of(blob)), "size": len(blob)}}).encode()
+        registry.put_manifest("hello", label, body, "application/vnd.oci.image.manifest.v1+json")
+        cosign.sign(registry, "hello", registry.manifest("hello", label).descriptor, signer)
+    return str(Digest.of(body))
+
+
+def test_a_promotion_is_a_commit_that_arrives_and_a_revert_goes_back(world, flux, tmp_path):
+    """This comes last: every later run would need the policy that trusts its ledger."""
+    signer, pem = ec.generate_private_key(ec.SECP256R1()), serialization.Encoding.PEM
+    (tmp_path / "ci.pub").write_bytes(signer.public_key().public_bytes(pem, serialization.PublicFormat.SubjectPublicKeyInfo))
+    (tmp_path / "ci.key").touch(0o600)
+    (tmp_path / "ci.key").write_bytes(signer.private_bytes(pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()))
+    (tmp_path / "policy.yml").write_text("environment: neighbours\nkeys: {ci: ci.pub}\nrecords: {by: [ci]}\ngates: {}\n")
+    settings = flux.settings() | {"promotion_policy": str(tmp_path / "policy.yml"), "promotion_signer": {"name": "ci", "key_file": str(tmp_path / "ci.key")}}
+    old, built = template(world, "hello"), world.result("image")["images"]["hello"]["tag"]
+    version = f"v1.0.{int(flux.git('log', '-1', '--format=%ct'))}"  # the registry outlasts this test, and a version is given once
+    digest = candidate(world, f"{version}-rc.1", KeyFile("ci", signer))
+
+    def status(*arguments):
+        return " ".join(world.run("playbooks/status.yml", *arguments, **settings).stdout.split())
+
+    world.succeed("promote.yml", **settings, service="hello", version=version, candidate=f"{version}-rc.1")
+    assert f"hello: {version} is written, but not committed" in status()
+    flux.commit()
+    assert f"hello {version} {built} not yet herald {built} {built} yes hello: it is committed, but not pushed" in status()
+    flux.push()
+    assert re.search(rf"hello +{version} +{version} +yes", world.succeed("playbooks/verify.yml", "-e", "rollout=false", "-e", "service=hello", **settings))
+    assert template(world, "hello")["spec"]["containers"][0]["image"].endswith(digest)
+    assert " failed=0 " in status("-e", "strict=true")
+
+    flux.git("revert", "--no-edit", "HEAD")
+    flux.push()
+    assert "the commit was reverted" in world.succeed("playbooks/verify.yml", "-e", "rollout=false", "-e", "service=hello", **settings)
+    assert template(world, "hello") == old
+    assert "hello: not as intended" in status()
