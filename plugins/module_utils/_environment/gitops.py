@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import credentials
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import credentials, values
+from ansible_collections.slipway.platform.plugins.module_utils._tree.login import unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._tree.options import is_on
 
 ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
@@ -48,6 +50,8 @@ def mistakes(settings: Settings) -> Iterator[str]:
             yield f"slipway_tree.{key} is for a Flux that pulls every release: also write controller: flux, and path: <a clone of the repository>"
     if installs(settings):
         yield from _source(tree)
+    if tree.get("controller") == "flux" and tree.get("source") and values.object_name(str(tree["source"])):
+        yield "slipway_tree.source is no name of a GitRepository: write the name alone, such as flux-system; an address belongs in repository"
     if login and not (installs(settings) and tree.get("repository")):
         yield "slipway_tree.login_files has no effect without install: true and repository: write both, or remove it"
     if isinstance(login, Mapping) and set(login) - {"ca.crt"} not in _LOGINS:
@@ -55,6 +59,12 @@ def mistakes(settings: Settings) -> Iterator[str]:
     for item in (item for item in settings.slipway_charts if isinstance(item, Mapping) and is_on(item.get("pulled"))):
         if why := _obstacle(item) or ("" if _takes_charts(settings) else "slipway_tree has neither install: true nor charts: true"):
             yield f"slipway_charts: {item.get('name')} can't be pulled, because {why}: remove its key pulled"
+
+
+def unreadable_login(settings: Settings, roles: Collection[str], folder: Path) -> list[str]:
+    """Only a run that points Flux at the tree needs the files; a pipeline that releases has none."""
+    login = settings.slipway_tree.get("login_files")
+    return unreadable(login, folder) if "charts" in roles and installs(settings) and isinstance(login, Mapping) else []
 
 
 def _source(tree: Mapping[str, Any]) -> Iterator[str]:
@@ -65,6 +75,8 @@ def _source(tree: Mapping[str, Any]) -> Iterator[str]:
         yield "slipway_tree.repository has a login or parameters: write the address alone, and name the files with the login in slipway_tree.login_files"
     elif not (address := credentials.as_url(repository)).startswith(("https://", "http://", "ssh://")):
         yield "slipway_tree.repository is no address that Flux can read: write one that begins with https:// or ssh://"
+    elif "/-/" in address:
+        yield f"slipway_tree.repository is a page of GitLab: write {address.partition('/-/')[0]}, and the branch in slipway_tree.revision"
     elif address.startswith("ssh://") and "identity" not in login:
         yield "slipway_tree.repository is read by SSH, which needs a key: write login_files: {identity: <private key>, known_hosts: <file>}"
 

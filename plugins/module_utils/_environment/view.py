@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import platform
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _table
@@ -87,7 +88,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     mistakes += velero.mistakes(environment)
     mistakes += gateway.mistakes(settings)
     mistakes += secrets.mistakes(environment)
-    mistakes += gitops.mistakes(settings)
+    mistakes += [*gitops.mistakes(settings), *gitops.unreadable_login(settings, run.roles, Path.cwd())]
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),

@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import read_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._score.deployment import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
-from ansible_collections.slipway.platform.plugins.module_utils._tree import arrange, arrival, charts, flux, folder, pullers, secrets, sync
+from ansible_collections.slipway.platform.plugins.module_utils._tree import arrange, arrival, charts, flux, folder, login, pullers, secrets, sync
 from ansible_collections.slipway.platform.plugins.module_utils._tree.arrival import Arrival
 from ansible_collections.slipway.platform.plugins.module_utils._tree.folder import Change
 from ansible_collections.slipway.platform.plugins.module_utils._tree.pullers import Puller
@@ -105,7 +105,9 @@ def flux_sync(params: dict[str, Any], check_mode: bool, progress: Progress, star
         return sync.leave(Client(connect(kubeconfig)), Puller.of(tree, environment, "", params["namespace"]), check_mode)
     root = _root(started.folder, tree.get("path"), environment, tree.get("state_dir"))
     puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
-    files = [{"name": "login", "type": "Opaque", "key": key, "path": started.folder / Path(path).expanduser()} for key, path in puller.login_files.items()]
+    if unreadable := login.unreadable(puller.login_files, started.folder):
+        raise InvalidInput("; ".join(unreadable))
+    files = [{"name": "login", "type": "Opaque", "key": key, "path": path} for key, path in login.paths(puller.login_files, started.folder).items()]
     return sync.point(Client(connect(kubeconfig)), puller, read_secrets(files, puller.flux_namespace, False), check_mode)
 
 

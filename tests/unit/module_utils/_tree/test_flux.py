@@ -163,6 +163,8 @@ def test_only_charts_of_the_team_from_a_repository_are_pulled() -> None:
         ({"repository": "../config"}, "is no address that Flux can read"),
         ({"repository": f"https://ci:{PLANTED}@git.example.com/config"}, "has a login"),
         ({"repository": "git@example.com:config.git"}, "needs a key"),
+        ({"repository": "https://gitlab.example.com/shop/config/-/tree/main"}, "write https://gitlab.example.com/shop/config, and"),
+        ({"source": "GitRepository/flux-system"}, "write the name alone"),
         ({"login_files": {"password": "file"}}, "write the files for username and password"),
         ({"login_files": {"bearerToken": "file"}, "install": False}, "has no effect"),
     ],
@@ -171,3 +173,13 @@ def test_mistakes_are_found_in_the_first_check(tree: dict[str, Any], told: str) 
     [mistake] = gitops.mistakes(environment(**tree).settings)
     assert told in mistake
     assert PLANTED not in mistake
+
+
+@pytest.mark.parametrize("pasted", [PLANTED, f"~{PLANTED}", PLANTED * 40, f"-----BEGIN KEY-----\n{PLANTED}/x\n", f"{PLANTED}\0"])
+def test_a_credential_in_place_of_its_file_is_refused_and_not_shown(tmp_path: Path, pasted: str) -> None:
+    (tmp_path / "user").write_text("flux")
+    settings = environment(login_files={"username": "user", "password": pasted}).settings
+    [mistake] = gitops.unreadable_login(settings, ["charts"], tmp_path)
+    assert "login_files.password is no file" in mistake
+    assert PLANTED not in mistake
+    assert gitops.unreadable_login(settings, ["release"], tmp_path) == []
