@@ -129,7 +129,8 @@ class Check:
             return "" if kinds == ["string"] else None
         if "boolean" in kinds:
             return _TRUTH.get(str(value), value)
-        if surprise := _surprise(word, value, kinds, at):
+        is_refused = "enum" in schema and (word or str(value)) not in schema["enum"]  # quotes would not help
+        if not is_refused and (surprise := _surprise(word, value, kinds, at)):
             self._add(Weight.DOUBT, self.document.at_value(at.path, surprise))
         return word or str(value) if kinds == ["string"] or "enum" in schema else value
 

@@ -222,3 +222,10 @@ def test_a_no_break_space_that_ansible_refuses_is_named(tmp_path: Path) -> None:
 def test_a_policy_without_a_receiver_warns_but_stops_no_strict_run(tmp_path: Path, text: str, policy: bool, said: str) -> None:
     found = of_folder(inventory(tmp_path, group_vars__all=STRICT + CONTEXT + text, **({"policy": "{}"} if policy else {})))
     assert (list(found.mistakes), [said in line for line in found.warnings]) == ([], [True] if said else [])
+
+
+@pytest.mark.parametrize("word", ["off", "no", "1.10"])
+def test_a_word_that_is_no_choice_gets_no_advice_to_quote_it(tmp_path: Path, word: str) -> None:
+    found = of_text(tmp_path, f"slipway_mesh: {word}\n{CONTEXT}")
+    [line] = [*found.mistakes, *found.warnings]
+    assert f"`{word}` is not one of none, istio" in line
