@@ -107,7 +107,7 @@ argument_specs:
             description: DNS zone that contains the host names. Required, except for V(aws), where O(ingress_aws) names the zone.
           zone_id:
             type: str
-            description: Id of the zone, if several zones have the same name, or for a private zone of Route 53.
+            description: Id of the zone, if several zones have the same name, or for a private zone of Route 53. Not for V(aws).
           hosted_by:
             type: str
             description: Service that has the zone, as external-dns names its providers, such as V(cloudflare). Defaults to V(aws).
