@@ -148,8 +148,8 @@ def test_a_failed_migration_holds_back_its_own_service_and_no_other(world, flux,
     flux.arrived()
     until(lambda: "Ahoy" in answer(world, "hello"), "the new greeting")
     [job] = world.find("batch/v1", "Job", "hello", "kustomize.toolkit.fluxcd.io/name=slipway-neighbours.hello.first")
-    replica_sets = world.find("apps/v1", "ReplicaSet", "hello", "app.kubernetes.io/name=hello")
-    assert job["status"]["completionTime"] <= max(each["metadata"]["creationTimestamp"] for each in replica_sets)
+    pods = [each["metadata"] for each in world.find("v1", "Pod", "hello", "app.kubernetes.io/name=hello,app.kubernetes.io/component=service")]
+    assert job["status"]["completionTime"] <= min(each["creationTimestamp"] for each in pods if not each.get("deletionTimestamp"))
 
 
 def test_services_go_and_come_by_commits_alone(world, flux):
