@@ -185,7 +185,7 @@ def test_check_mode_writes_nothing(prod: Rehearsal) -> None:
 def test_production_is_made(prod: Rehearsal) -> None:
     ran, asked = rehearsed(prod.play)
     skipped = {str(each["name"]) for each in ran.tasks if each["status"] == "skipped"} - {"Set the results as facts"}  # there are none yet
-    assert skipped - NOT_WANTED.keys() == set(), "these tasks of prod were not rehearsed"
+    assert skipped <= NOT_WANTED.keys(), f"these tasks of prod were not rehearsed: {sorted(skipped - NOT_WANTED.keys())}"
     assert {"eks Cluster slipway-prod", "rds DBInstance slipway-prod", "ecr Repository hello"} <= writes(asked.calls).keys()
 
 
