@@ -87,6 +87,32 @@ NOT_WANTED = {
     "slipway.platform.eks : Check the node groups": "nodes are Auto Mode's",
     "slipway.platform.eks : Ensure the node groups": "nodes are Auto Mode's",
     "slipway.platform.eks : Upgrade the node groups to the cluster's version": "nodes are Auto Mode's",
+    "slipway.platform.backup : Ensure the image with restic": "the playbook has built it",
+    "slipway.platform.secrets : Ensure that no stored value stays on this machine": "no value waits there",
+    "Read the names that only score.yaml has": "the inventory names every service",
+    # tests/neighbours runs these.
+    "Check the team's gateway": "the gateway is Slipway's",
+    "Ensure that Flux pulls the tree": "the cluster pulls nothing",
+    "Ensure the location and the schedules of Velero": "prod has no Velero",
+    **dict.fromkeys(
+        (
+            "Ensure Istio before the gateway joins the mesh",
+            "Find out whether the gateway must stay in the mesh",
+            "Find out whether the reader of metrics must stay in the mesh",
+        ),
+        "prod has no mesh",
+    ),
+    **dict.fromkeys(
+        (
+            "Save the owner of the DNS records",
+            "Wait for the DNS records of the services",
+            "slipway.platform.ingress : Ensure the records and the permissions of external-dns",
+            "slipway.platform.ingress : Find the external-dns for the environment",
+            "slipway.platform.ingress : Remove the marks of the earlier external-dns",
+            "slipway.platform.ingress : Remove the permissions of the earlier external-dns",
+        ),
+        "Slipway writes the records",
+    ),
 }
 
 # A run that finds everything asks nothing twice, but for these: each is what several modules begin with.
