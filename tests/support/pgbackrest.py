@@ -127,10 +127,13 @@ class Machine:
         for process in self.processes:
             if process.poll() is None:
                 os.killpg(process.pid, signal.SIGSTOP)
-                for each in [*_below(process.pid), process.pid]:
-                    with suppress(ProcessLookupError):
-                        os.kill(each, signal.SIGKILL)
-                process.wait()
+        while found := _living_in(self.home):  # one may fork before it ends
+            for each in found:
+                with suppress(ProcessLookupError):
+                    os.kill(each, signal.SIGKILL)
+        for process in self.processes:
+            process.kill()
+            process.wait()
         self.processes.clear()
 
     def lose(self) -> None:
@@ -178,9 +181,14 @@ def in_a_bucket(pod: Machine) -> Iterator[None]:
             server.shutdown()
 
 
-def _below(pid: int) -> list[int]:
-    children = map(int, subprocess.run(["ps", "-o", "pid=", "--ppid", str(pid)], capture_output=True, text=True, check=False).stdout.split())
-    return [each for child in children for each in (*_below(child), child)]
+def _living_in(home: Path) -> list[int]:
+    """Return the processes of a pod. PostgreSQL overwrites its variables; pgBackRest's archiver leaves its parent and its folder."""
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if (process / "cwd").readlink().is_relative_to(home) or f"PATH={home}/bin:".encode() in (process / "environ").read_bytes():
+                found.append(int(process.name))
+    return found
 
 
 @contextmanager
