@@ -5,7 +5,7 @@ ansible:
 scenario:
   test_sequence:
     - create
-    - prepare
+    - side_effect prepare.yml
     - verify
     - cleanup
     - destroy

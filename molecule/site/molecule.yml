@@ -10,7 +10,7 @@ ansible:
 scenario:
   test_sequence:
     - create
-    - prepare
+    - side_effect prepare.yml
     - side_effect
     - converge
     - idempotence

@@ -5,6 +5,6 @@ ansible:
 scenario:
   test_sequence:
     - create
-    - prepare
+    - side_effect prepare.yml
     - verify
     - destroy

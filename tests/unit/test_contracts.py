@@ -180,6 +180,12 @@ def test_every_role_has_a_scenario(role: str) -> None:
     assert not forgotten, f"molecule/{role}/vars.yml does not give {', '.join(sorted(forgotten))}, which the role needs"
 
 
+def test_no_scenario_relies_on_the_step_prepare() -> None:
+    steps = {path.parent.name: (load_yaml(path) or {}).get("scenario", {}).get("test_sequence", ()) for path in CHECKOUT.glob("molecule/*/molecule.yml")}
+    found = [name for name, sequence in steps.items() if "prepare" in sequence]
+    assert not found, f"{', '.join(found)}: write `side_effect prepare.yml`, since molecule skips prepare once any scenario has run it"
+
+
 def test_the_default_scenario_runs_and_verifies_every_role() -> None:
     (play,) = load_yaml(CHECKOUT / "molecule/default/converge.yml")
     assert sorted(play["tasks"][-1]["loop"]) == sorted(role_names()), "molecule/default/converge.yml must list every role"
