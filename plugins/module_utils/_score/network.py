@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from ipaddress import ip_network
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._score import login, outside
@@ -116,7 +115,7 @@ def _egress(context: Context, calls: bool) -> list[Manifest]:
 
 def _dns(addresses: Sequence[str]) -> Manifest:
     """Permit the cluster's DNS pods and the given addresses. EKS Auto Mode resolves names on the node, without a Service or a label."""
-    peers = [_DNS_PODS, *({"ipBlock": {"cidr": str(ip_network(address))}} for address in addresses)]
+    peers = [_DNS_PODS, *({"ipBlock": {"cidr": outside.cidr(address)}} for address in addresses)]
     return {"ports": [_port(53, "UDP"), _port(53, "TCP")], "to": peers}
 
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from ipaddress import ip_network
+from ipaddress import IPv6Network, ip_network
 from typing import Any
 
 _NAME = re.compile(r"(?=.{1,253}\Z)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?", re.IGNORECASE)
@@ -31,14 +31,22 @@ def problem(address: str) -> tuple[str, str] | None:
     return None
 
 
+def cidr(address: str) -> str:
+    """Return the network as a NetworkPolicy takes it. Kubernetes refuses IPv4 in the form of IPv6 (::ffff:10.0.0.1), whose packets are IPv4."""
+    network = ip_network(address)
+    if isinstance(network, IPv6Network) and (plain := network.network_address.ipv4_mapped) is not None:
+        return f"{plain}/{network.prefixlen - 96}"
+    return str(network)
+
+
 def private_block(address: str) -> dict[str, Any]:
     """Return the ``ipBlock`` for an address that the inventory names: unlike one in ``score.yaml``, its name may belong to a private network."""
     try:
-        return {"cidr": str(ip_network(address))}
+        return {"cidr": cidr(address)}
     except ValueError:
         return dict(_ANYWHERE)
 
 
 def block(address: str) -> dict[str, Any]:
     """Return the ``ipBlock`` of a NetworkPolicy that permits the address."""
-    return dict(_PUBLIC) if _NAME.fullmatch(address) else {"cidr": str(ip_network(address))}
+    return dict(_PUBLIC) if _NAME.fullmatch(address) else {"cidr": cidr(address)}

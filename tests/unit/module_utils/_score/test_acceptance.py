@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._score import outside
 from ansible_collections.slipway.platform.plugins.module_utils._score.service_info import Info, gather
 from ansible_collections.slipway.platform.plugins.module_utils._score.workload import Workload
 from kubernetes import client
@@ -36,6 +37,7 @@ def check_descriptions(manifest: dict[str, Any]) -> None:
     assert re.fullmatch(SUBDOMAIN, manifest["metadata"]["name"])
     assert all(re.fullmatch(r"([A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?)?", text, re.ASCII) for text in manifest["metadata"]["labels"].values())
     assert all(re.fullmatch(r"[-\w.]{1,253}", key, re.ASCII) for part in ("data", "binaryData") for key in manifest.get(part, {}))
+    assert not re.search(r"'cidr': '::ffff:", repr(manifest)), "an IPv4 address in the form of IPv6"
     pod = (pod_of(manifest) or {}).get("spec", {})
     for container in (*pod.get("initContainers", ()), *pod.get("containers", ())):
         mounts = container["volumeMounts"]
@@ -100,3 +102,8 @@ def test_the_work_grows_in_line_with_the_services(tmp_path: Path, monkeypatch: p
     looks.clear()
     score.render(**score.many(tmp_path, 20))
     assert looks.count("service-2") == few
+
+
+@pytest.mark.parametrize(("given", "written"), [("::ffff:10.0.0.1", "10.0.0.1/32"), ("::ffff:10.8.0.0/112", "10.8.0.0/16"), ("::1", "::1/128")])
+def test_ipv4_in_the_form_of_ipv6_is_permitted_as_ipv4(given: str, written: str) -> None:
+    assert outside.block(given) == outside.private_block(given) == {"cidr": written}
