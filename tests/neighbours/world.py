@@ -64,6 +64,7 @@ class World:
         self.client.apply(self.client.kind(manifest["apiVersion"], manifest["kind"]), manifest, force=True)
 
     def find(self, api: str, kind: str, namespace: str | None = None, labels: str = ""):
+        self.client.forget_kinds()  # the tests install and remove CRDs
         found = self.client.kind(api, kind)
         return self.client.find(found, namespace, labels) if found else []
 
