@@ -2,3 +2,4 @@
 # The cluster alone: the tests install the stack, and write the service and the secret.
 slipway_services: []
 slipway_secrets: []
+observability_provider: local
