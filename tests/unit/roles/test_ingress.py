@@ -34,6 +34,11 @@ def test_the_pods_meet_the_restricted_standard_and_their_namespace_enforces_it()
     assert made["Namespace", "ingress"]["metadata"]["labels"]["pod-security.kubernetes.io/enforce"] == "restricted"
 
 
+def test_the_rule_for_probes_in_the_mesh_is_in_an_object_that_is_pruned_after_the_rollout() -> None:
+    (key,) = [key for key, each in objects(ingress_mesh=True).items() if "169.254.7.127" in str(each)]
+    assert key not in objects()
+
+
 def test_no_right_reaches_beyond_the_namespaces_with_routes() -> None:
     made = objects()
     cluster_wide = [(resource, verb) for rule in made["ClusterRole", "slipway-gateway"]["rules"] for resource in rule["resources"] for verb in rule["verbs"]]
