@@ -101,4 +101,9 @@ found:
   returned: success
   type: dict
   sample: {flux-system/flux: the Deployment flux-system/source-controller}
+removal:
+  description: For each of RV(shared), the commands that remove it, in their order.
+  returned: success
+  type: dict
+  sample: {flux-system/flux: [helm uninstall flux --namespace flux-system]}
 """

@@ -269,8 +269,11 @@ def test_a_rollback_into_the_mesh_stays_open_to_a_gateway_that_has_left(world, c
 
 
 def test_the_environment_works_without_istio(world):
-    helm = fetch.place("helm", _artifacts.cache_dir()) / "helm"
-    subprocess.run([helm, "--kubeconfig", world.kubeconfig, "uninstall", "--wait", "--namespace", "istio-system", *reversed(CHARTS)], check=True)
+    advice = re.findall("if none does, run `(.*?)`", " ".join(world.succeed("site.yml", "--tags", "charts").split()))
+    assert len(advice) == len(CHARTS)
+    path = os.pathsep.join(map(str, (fetch.place("helm", _artifacts.cache_dir()), world.state / "bin")))
+    for command in advice:
+        subprocess.run(["/bin/sh", "-c", command], env=os.environ | {"PATH": path, "KUBECONFIG": str(world.kubeconfig)}, check=True)
     world.succeed("site.yml", "--tags", "charts,ingress,secrets")
     world.succeed("playbooks/run.yml", service="herald", command=f'{PYTHON[0]} -c "{CALL}"')
 

@@ -42,3 +42,10 @@ CHARTS: Mapping[str, Chart] = {
 
 VELERO_ACCOUNT = "slipway-velero"
 """The service account that our values give to Velero's server."""
+
+
+def removal(namespace: str, release: str) -> list[str]:
+    """Return the commands that remove a release."""
+    # Helm takes the rights of Istio's agents before they have left the nodes' network, and then no pod starts. https://github.com/istio/istio/issues/57601
+    first = ["kubectl delete daemonset istio-cni-node --cascade=foreground"] if release == "istio-cni" else []
+    return [f"{command} --namespace {namespace}" for command in (*first, f"helm uninstall {release}")]

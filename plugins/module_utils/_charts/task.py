@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._charts import releases
+from ansible_collections.slipway.platform.plugins.module_utils._charts import makers, releases
 from ansible_collections.slipway.platform.plugins.module_utils._charts.releases import Release
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied
@@ -39,6 +39,7 @@ class Result:
     warnings: list[str] = field(default_factory=list)
     shared: list[str] = field(default_factory=list)
     found: dict[str, str] = field(default_factory=dict)
+    removal: dict[str, list[str]] = field(default_factory=dict)
 
     @property
     def changed(self) -> bool:
@@ -72,7 +73,8 @@ def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress,
     warnings += [f"the Helm release {each.key} stays: somebody else has installed it anew" for each in foreign if each.key in known]
     # After `helm uninstall --keep-history`, the next installation begins a new release.
     times = {each.key: "" if each.status == "uninstalled" else each.installed for each in ours}
-    return Result(times, [each.key for each in locked], warnings, sorted(shared.difference(running)), running)
+    removal = {key: makers.removal(*key.split("/")) for key in sorted(shared.difference(running))}
+    return Result(times, [each.key for each in locked], warnings, list(removal), running, removal)
 
 
 def _list(client: Client, namespace: str) -> tuple[dict[str, str], set[str]]:

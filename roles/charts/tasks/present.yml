@@ -85,9 +85,7 @@
 
 - name: Name the shared charts that stay
   ansible.builtin.debug:
-    msg: >-
-      {{ item }} stays, because others in the cluster may use it;
-      if none does, run `helm uninstall {{ item | split('/') | last }} --namespace {{ item | split('/') | first }}`
+    msg: "{{ item }} stays, because others in the cluster may use it; if none does, run `{{ __charts_before.removal[item] | join(' && ') }}`"
   loop: "{{ __charts_unasked | difference(__charts_left) | sort }}"
 
 - name: Show the charts that would be installed

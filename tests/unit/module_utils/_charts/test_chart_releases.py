@@ -148,6 +148,14 @@ def test_a_shared_release_is_not_removed_when_it_leaves_the_inventory(cluster: C
     assert variable("charts", "__charts_left", charts_wanted=[], __charts_before=cluster.ask(wanted=MAIL)) == ["charts/mail"]
 
 
+def test_the_agents_of_istio_leave_the_nodes_before_helm_takes_their_rights(cluster: Cluster) -> None:
+    cluster.listing(installed="mesh/istio-cni mesh/istiod", shared="mesh/istio-cni mesh/istiod")
+    assert cluster.ask()["removal"] == {
+        "mesh/istio-cni": ["kubectl delete daemonset istio-cni-node --cascade=foreground --namespace mesh", "helm uninstall istio-cni --namespace mesh"],
+        "mesh/istiod": ["helm uninstall istiod --namespace mesh"],
+    }
+
+
 def test_a_refusal_is_not_an_absent_program(cluster: Cluster) -> None:
     cluster.api.forbidden.add(("deployments", ""))
     assert cluster.ask(wanted=SHARED)["failed"]
