@@ -30,8 +30,8 @@ MANAGED: dict[str, Any] = {
 MORE_THAN_ONE = {
     "DescribeAccessEntry": 4,  # who runs it, a reader, and two of EKS's own
     "ListAssociatedAccessPolicies": 4,
-    "DescribeAddon": 2,
-    "DescribeAddonVersions": 2,
+    "DescribeAddon": 3,  # two of eks_addons, and the controller of snapshots
+    "DescribeAddonVersions": 3,
     "DescribeVpcAttribute": 2,  # EC2 tells one attribute in a call
 }
 

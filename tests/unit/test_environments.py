@@ -46,7 +46,6 @@ def environment(name: str) -> Environment:
         name,
         slipway_secrets=[{"name": "mail", "deliver": {"service": "hello", "namespace": namespace}}],
         __slipway_score=score,
-        __slipway_oidc={},
         eks_result=network | {"kubeconfig": "kubeconfig"},
         registry_result={"host": "registry.example", "ca_file": "", "auth_file": "", "pull_secret_file": ""},
         postgres_result={"bindings": bindings["postgres"]},
