@@ -269,12 +269,12 @@ def test_a_rollback_into_the_mesh_stays_open_to_a_gateway_that_has_left(world, c
 
 
 def test_the_environment_works_without_istio(world):
-    advice = re.findall("if none does, run `(.*?)`", " ".join(world.succeed("site.yml", "--tags", "charts").split()))
+    advice = re.findall("if none does, run `(.*?)`", " ".join(world.succeed("site.yml", "--tags", "charts", slipway_charts=[]).split()))
     assert len(advice) == len(CHARTS)
     path = os.pathsep.join(map(str, (fetch.place("helm", _artifacts.cache_dir()), world.state / "bin")))
     for command in advice:
         subprocess.run(["/bin/sh", "-c", command], env=os.environ | {"PATH": path, "KUBECONFIG": str(world.kubeconfig)}, check=True)
-    world.succeed("site.yml", "--tags", "charts,ingress,secrets")
+    assert "if none does" not in world.succeed("site.yml", "--tags", "charts,ingress,secrets", slipway_charts=[])
     world.succeed("playbooks/run.yml", service="herald", command=f'{PYTHON[0]} -c "{CALL}"')
 
 
