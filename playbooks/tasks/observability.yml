@@ -1,13 +1,6 @@
 ---
-# As facts, since an input with the setting's own name can't be computed from the settings: it would ask for itself.
-- name: Set provider, profile, namespace and StorageClass as facts
-  ansible.builtin.set_fact:
-    __slipway_observability_provider: "{{ slipway.observability_provider }}"
-    __slipway_observability_profile: "{{ slipway.observability_profile }}"
-    __slipway_observability_namespace: "{{ slipway.namespaces.observability }}"
-    __slipway_observability_class: "{{ observability_storage_class | default('') }}"
-    __slipway_observability_earlier: "{{ observability_result | default({}) }}"
-    __slipway_observes_last: "{{ slipway.run.observes_last }}"
+- name: Read the settings of metrics and logs
+  ansible.builtin.import_tasks: observability_facts.yml
   tags: observability
 
 - name: Find out whether the reader of metrics must stay in the mesh

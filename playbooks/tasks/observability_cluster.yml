@@ -1,9 +1,7 @@
 ---
 # Before the gateway, which creates the namespace of the pages and may read its secrets.
-- name: Set the namespace and the StorageClass of metrics and logs as facts
-  ansible.builtin.set_fact:
-    __slipway_observability_namespace: "{{ slipway.namespaces.observability }}"
-    __slipway_observability_class: "{{ observability_storage_class | default('') }}"
+- name: Read the settings of metrics and logs
+  ansible.builtin.import_tasks: observability_facts.yml
 
 - name: Check that the cluster can take metrics and logs
   ansible.builtin.include_role:
@@ -11,6 +9,8 @@
     tasks_from: cluster.yml
     apply: {tags: observability}
   vars:
+    observability_provider: "{{ __slipway_observability_provider }}"
+    observability_profile: "{{ __slipway_observability_profile }}"
     observability_kubeconfig: "{{ slipway.kubeconfig }}"
     observability_environment: "{{ slipway_environment }}"
     observability_services_namespace: "{{ slipway_namespace }}"

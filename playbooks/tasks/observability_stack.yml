@@ -1,8 +1,6 @@
 ---
-# As a fact, since an input with the setting's own name can't be computed from the settings.
-- name: Set the namespace of the monitors as a fact
-  ansible.builtin.set_fact:
-    __slipway_observability_namespace: "{{ slipway.namespaces.observability }}"
+- name: Read the settings of metrics and logs
+  ansible.builtin.import_tasks: observability_facts.yml
 
 - name: Check that the team's stack can be used
   ansible.builtin.include_role:
@@ -10,6 +8,8 @@
     tasks_from: stack.yml
     apply: {tags: observability}
   vars:
+    observability_provider: "{{ __slipway_observability_provider }}"
+    observability_profile: "{{ __slipway_observability_profile }}"
     observability_kubeconfig: "{{ slipway.kubeconfig }}"
     observability_namespace: "{{ __slipway_observability_namespace }}"
     observability_store_namespace: "{{ slipway.namespaces.store }}"
