@@ -11,6 +11,7 @@ import signal
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from pathlib import Path
 
 import pytest
 from interruptions.world import NODES, REGISTRIES, World, load, run, until
@@ -104,15 +105,22 @@ def test_the_environment_recovers_by_itself(name: str, world: World, table: list
     assert result["failed"] == 0 or result["failed_within"] < PARTS[name].seconds, json.dumps(result)
 
 
-def test_a_run_starts_an_environment_that_was_switched_off(world: World) -> None:
+def test_a_run_starts_an_environment_that_was_switched_off(world: World, tmp_path: Path) -> None:
+    """PostgreSQL starts only after the run has mounted the backup store again."""
+    saving = {"keep": "7d", "store": {"path": str(tmp_path / "store")}}
+    done = run(slipway_backups=saving)
+    assert done.returncode == 0, done.stdout
+    until("the service answers", world.visits, 60)
     before = world.visits()
     assert before is not None
     world.podman("kill", *REGISTRIES, *NODES)
 
-    done = run()
+    done = run(slipway_backups=saving)
     assert done.returncode == 0, done.stdout
     assert (world.visits() or 0) >= before
-    again = run()
+    again = run(slipway_backups=saving)
     assert re.search(r"changed=0 .* failed=0", again.stdout), again.stdout
-    checked = run("playbooks/verify.yml")
+    checked = run("playbooks/verify.yml", slipway_backups=saving)
     assert checked.returncode == 0, checked.stdout
+    done = run()
+    assert done.returncode == 0, done.stdout
