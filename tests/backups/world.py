@@ -106,20 +106,23 @@ class World:
 
     @contextmanager
     def writing(self, writers: int = 2) -> Iterator[None]:
-        """Let each writer commit 20 transactions a second, which insert, update and delete. Fail if one of them fails."""
+        """Let each writer commit up to 20 transactions a second, which insert, update and delete. Fail if one of them fails."""
         ended = threading.Event()
         step = (
             "BEGIN; INSERT INTO written (note) SELECT md5(random()::text) FROM generate_series(1, 5);"
-            " UPDATE written SET note = upper(note) WHERE id = lastval(); DELETE FROM written WHERE id = lastval() - 100; COMMIT;\n"
+            " UPDATE written SET note = upper(note) WHERE id = lastval(); DELETE FROM written WHERE id = lastval() - 100; COMMIT; SELECT 1;\n"
         )
 
         def feed(process: subprocess.Popen[str]) -> None:
             assert process.stdin
+            assert process.stdout
             while not ended.wait(0.05) and process.poll() is None:
                 print(step, end="", file=process.stdin, flush=True)
+                process.stdout.readline()  # otherwise a busy machine queues more than it can commit in the end
 
         with self.table("written", "id bigserial PRIMARY KEY, note text"):
-            processes = [subprocess.Popen(self.argv(*_PSQL), stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) for _ in range(writers)]
+            pipe = subprocess.PIPE
+            processes = [subprocess.Popen(self.argv(*_PSQL), stdin=pipe, stdout=pipe, stderr=pipe, text=True) for _ in range(writers)]
             threads = [threading.Thread(target=feed, args=(each,)) for each in processes]
             for thread in threads:
                 thread.start()
