@@ -54,7 +54,7 @@ def ansible_playbook(
     with _going_on(meanwhile, started.pid):
         try:
             shown, _ = started.communicate(timeout=seconds)
-        except subprocess.TimeoutExpired:
+        except (subprocess.TimeoutExpired, KeyboardInterrupt):  # Ctrl-C does not reach its session
             os.killpg(started.pid, signal.SIGKILL)
             raise
     return subprocess.CompletedProcess(command, started.returncode, shown, "")
