@@ -36,11 +36,12 @@ requirements:
 
 import atexit
 import os
+import select
 import sys
 import threading
 import time
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -65,6 +66,20 @@ _DEBUG = "ansible.builtin.debug"
 _COLOURS: Any = constants  # Ansible adds its settings to this module when it starts
 
 
+@contextmanager
+def _even_if_unread() -> Iterator[None]:
+    """Discard an output whose reader has gone. The error would end Ansible's thread for results, and the run would keep its Lease for ever."""
+    try:
+        yield
+    except BrokenPipeError:
+        poll = select.poll()
+        for stream in (sys.stdout, sys.stderr):
+            poll.register(stream, select.POLLERR)
+        with Path(os.devnull).open("w") as nowhere:
+            for descriptor, _ in poll.poll(0):
+                os.dup2(nowhere.fileno(), descriptor)
+
+
 class _Watched:
     """Leads all that Ansible prints through a ``Screen``. Warnings and the workers' lines reach no callback, only the display of the main process."""
 
@@ -79,7 +94,7 @@ class _Watched:
         atexit.register(self._end)
 
     def doing(self, text: str) -> None:
-        with self.lock:
+        with self.lock, _even_if_unread():
             self.screen.doing(text)
 
     def release(self, first: Iterable[str] = ()) -> None:
@@ -87,7 +102,7 @@ class _Watched:
             for line in first:
                 self._print(printable(line))
 
-        with self.lock:
+        with self.lock, _even_if_unread():
             self.screen.release(begin)
 
     def _display(self, msg: str, *args: Any, **options: Any) -> None:
@@ -97,7 +112,7 @@ class _Watched:
             self.doing(msg)
             self._print(msg, log_only=True)
         elif not self.mutes or args or options:  # the core's lines have no options
-            with self.lock:
+            with self.lock, _even_if_unread():
                 self.screen.show(partial(self._print, msg, *args, **options))
                 sys.stdout.flush()
 
