@@ -76,9 +76,12 @@ def users(services):
 
 
 def replace_a_pod(service):
-    pod = kubectl("get", "pods", "--selector", f"app.kubernetes.io/name={service},app.kubernetes.io/component=service", "--output=name").split()[0]
-    kubectl("delete", pod)
-    kubectl("rollout", "status", f"deployment/{service}", "--timeout=120s")
+    """Wait for the ReplicaSet that serves: after a killed run, the Deployment has another one that never becomes ready."""
+    found = json.loads(kubectl("get", "replicasets", "--selector", f"app.kubernetes.io/name={service},app.kubernetes.io/component=service", "--output=json"))
+    serving = max(found["items"], key=lambda each: each["status"].get("readyReplicas", 0))
+    selector = f"pod-template-hash={serving['metadata']['labels']['pod-template-hash']}"
+    kubectl("delete", kubectl("get", "pods", "--selector", selector, "--output=name").split()[0])
+    kubectl("wait", f"replicaset/{serving['metadata']['name']}", f"--for=jsonpath={{.status.readyReplicas}}={serving['spec']['replicas']}", "--timeout=120s")
 
 
 def templates():
