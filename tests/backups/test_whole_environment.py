@@ -10,6 +10,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from backups.world import NAME, STATE, STORE, World
 
 RESTORE = "playbooks/restore.yml"
@@ -23,13 +26,13 @@ def orders(world: World) -> Iterator[None]:
         yield
 
 
-def seen(world: World) -> dict[str, str]:
+def seen(world: World) -> dict[str, object]:
     """Return all that must come back."""
     return {
         "rows": world.sql("SELECT count(*), sum(hashtext(note)) FROM orders"),
         "secrets": world.kubectl("get", "secrets", "--namespace=slipway-secrets", "--output=jsonpath={.items[*].data}"),
         "CA": (STATE / "tls/ca.crt").read_text(),
-        "history": world.kubectl("get", "secrets", "--all-namespaces", "--selector=slipway.platform/release", "--output=jsonpath={.items[*].data}"),
+        "history": history.read(Client(connect(STATE / "kubeconfig")), "hello", "hello"),  # not the bytes: the store sorts keys
         "images": images(world),
     }
 
