@@ -16,6 +16,7 @@ from support.tree import CHECKOUT
 
 PICTURES = CHECKOUT / ".slipway/observe/pictures"
 PANELS = "[...document.querySelectorAll('.vm-predefined-panel')]"
+IDLE = "Requests to a version that is being rolled out"  # this suite rolls out none
 
 
 @pytest.fixture(scope="module")
@@ -26,7 +27,9 @@ def tab(world: World, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Brow
 
 def test_each_panel_has_data(world: World) -> None:
     found = json.loads(world.kubectl("get", "configmap", "--namespace=observability", "dashboards", "--output=json"))["data"]
-    panels = [(board["title"], panel) for board in map(json.loads, found.values()) for row in board["rows"] for panel in row["panels"]]
+    panels = [
+        (board["title"], panel) for board in map(json.loads, found.values()) for row in board["rows"] for panel in row["panels"] if panel["title"] != IDLE
+    ]
     assert len(panels) > 20
 
     def empty() -> list[str]:
@@ -54,7 +57,7 @@ def test_a_browser_draws_the_dashboards(world: World, tab: Browser) -> None:
 
 def without_lines(tab: Browser) -> list[str]:
     """Return the titles of panels without lines, which have no legend. A panel reads its data once it is in view, so scroll to the first of them."""
-    empty = f"{PANELS}.filter(panel => !panel.querySelector('.vm-legend-group'))"
+    empty = f"{PANELS}.filter(panel => !panel.querySelector('.vm-legend-group') && panel.querySelector('h3').textContent !== '{IDLE}')"
     titles: list[str] = tab.value(f"{empty}.map(panel => panel.querySelector('h3').textContent)")
     tab.value(f"{empty}[0]?.scrollIntoView()")
     return titles
