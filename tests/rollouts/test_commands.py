@@ -116,7 +116,7 @@ def test_a_promotion_requires_the_signed_tests_and_refuses_a_rejected_image(tmp_
     refused = promote(item)
     assert (done.outcome, refused.outcome, "was rejected for lane1" in refused.shown) == ("rolled back", "failed", True), done.shown + refused.shown
 
-    prod.begin_with()
+    Lane(2).begin_with()  # without the policy, which refuses an unsigned image
     item, waiting = through_stage("good", patience=0)
     assert waiting.outcome == "waits", waiting.shown
     done = stage.run("playbooks/rollout.yml", services=[item])
