@@ -67,8 +67,8 @@ _COLOURS: Any = constants  # Ansible adds its settings to this module when it st
 
 
 @contextmanager
-def _even_if_unread() -> Iterator[None]:
-    """Discard an output whose reader has gone. The error would end Ansible's thread for results, and the run would keep its Lease for ever."""
+def _discarding_closed_output() -> Iterator[None]:
+    """Discard the output once its pipe is closed. The error would end Ansible's thread for results, and the run would keep its Lease for ever."""
     try:
         yield
     except BrokenPipeError:
@@ -94,7 +94,7 @@ class _Watched:
         atexit.register(self._end)
 
     def doing(self, text: str) -> None:
-        with self.lock, _even_if_unread():
+        with self.lock, _discarding_closed_output():
             self.screen.doing(text)
 
     def release(self, first: Iterable[str] = ()) -> None:
@@ -102,7 +102,7 @@ class _Watched:
             for line in first:
                 self._print(printable(line))
 
-        with self.lock, _even_if_unread():
+        with self.lock, _discarding_closed_output():
             self.screen.release(begin)
 
     def _display(self, msg: str, *args: Any, **options: Any) -> None:
@@ -112,7 +112,7 @@ class _Watched:
             self.doing(msg)
             self._print(msg, log_only=True)
         elif not self.mutes or args or options:  # the core's lines have no options
-            with self.lock, _even_if_unread():
+            with self.lock, _discarding_closed_output():
                 self.screen.show(partial(self._print, msg, *args, **options))
                 sys.stdout.flush()
 

@@ -154,7 +154,7 @@ def test_a_terminal_gets_progress_in_one_line_and_prompts_at_once(project: Path)
     assert not [line for line in staying if b"step" in line]
 
 
-def test_a_run_whose_reader_has_gone_comes_to_its_end(project: Path) -> None:
+def test_a_run_finishes_after_its_output_pipe_is_closed(project: Path) -> None:
     """A run that hung would keep its Lease for ever."""
     head = ["bash", "-c", 'timeout --signal=KILL 60 "$@" 2>&1 | head -1; exit "${PIPESTATUS[0]}"', "bash"]
     ended = ansible_playbook(*HERE, project / "play.yml", environ=settings(project), through=head)
