@@ -9,4 +9,4 @@
   loop: "{{ molecule_needs | default([]) }}"
   loop_control:
     loop_var: molecule_role
-  when: molecule_role ~ '_result' not in vars
+  when: molecule_role ~ '_result' not in query('ansible.builtin.varnames', '_result$')

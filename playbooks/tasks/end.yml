@@ -3,9 +3,9 @@
   slipway.platform.results:
     directory: "{{ slipway_state_dir }}/results"
     home: "{{ slipway.home | default(omit, true) }}"
-    values: "{{ dict(__slipway_names | zip(__slipway_names | map('extract', vars))) }}"
+    values: "{{ dict(__slipway_names | zip(query('ansible.builtin.vars', *__slipway_names))) }}"
   vars:
-    __slipway_names: "{{ (slipway_results + slipway.server_results) | unique | select('in', vars) }}"
+    __slipway_names: "{{ (slipway_results + slipway.server_results) | unique | select('in', query('ansible.builtin.varnames', '_result$')) }}"
   register: __slipway_ended
 
 # Results name the helper images, and a new revision displaces an old one.

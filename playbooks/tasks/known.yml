@@ -8,7 +8,7 @@
 
 - name: Check that the cluster is known
   ansible.builtin.assert:
-    that: cluster_provider == 'existing' or cluster_provider ~ '_result' in vars
+    that: cluster_provider == 'existing' or cluster_provider ~ '_result' in query('ansible.builtin.varnames', '_result$')
     fail_msg: >-
       {{ slipway.run.mistakes | map(attribute='otherwise') | join('; ') or __slipway_returned.unknown | slipway.platform.printable
          or 'environment ' ~ slipway_environment ~ ' does not exist yet; to create it, run: ' ~ lookup('slipway.platform.playbook_command', 'site') }}

@@ -11,6 +11,7 @@
 - name: Set the results as facts
   ansible.builtin.set_fact:
     "{{ item.key }}": "{{ item.value }}"
-  loop: "{{ __slipway_returned.results | dict2items + __slipway_returned.settings | dict2items | rejectattr('key', 'in', vars) }}"
+  loop: >-
+    {{ __slipway_returned.results | dict2items + __slipway_returned.settings | dict2items | rejectattr('key', 'in', query('ansible.builtin.varnames', '')) }}
   loop_control:
     label: "{{ item.key }}"
