@@ -6,6 +6,7 @@ make test                            lint, the quick unit tests and the scenario
 make test ARGS="unit postgres"       only the named steps and suites
 make test-changed                    the suites that the changed paths select
 make test-all ARGS=--list            show the steps and suites with their costs, and run nothing
+make test ARGS=--write-costs         write the measured costs to the table, and run nothing
 """
 
 from __future__ import annotations
@@ -20,8 +21,9 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
 
-from tiers import changes, process, schedule, suites
+from tiers import changes, costs, process, schedule, suites
 from tiers.schedule import Outcome
+from tiers.selection import Selection
 from tiers.suites import CHECKOUT, Suite
 
 from benchmarks.machine import busy_seconds
@@ -38,22 +40,29 @@ def options() -> argparse.ArgumentParser:
     parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, run the steps and changed suites that fit into this time")
     parser.add_argument("--again", action="store_true", help="also run the suites that have passed with the same files")
     parser.add_argument("--list", action="store_true", help="show the plan and run nothing")
+    parser.add_argument("--write-costs", action="store_true", help="write the cost of each suite's last pass to the table, and run nothing")
     return parser
 
 
-def choose(table: suites.Table, given: argparse.Namespace) -> list[Suite]:
+def choose(selection: Selection, given: argparse.Namespace) -> tuple[list[Suite], list[Outcome]]:
+    """Return the suites to run, and those that the tier all leaves out."""
+    table = selection.table
     known = {suite.name: suite for suite in (*table.quick, *table.suites)}
     if unknown := set(given.names) - known.keys():
         raise ValueError(f"there is no suite {', '.join(sorted(unknown))}; there are: {', '.join(sorted(known))}")
-    if given.names or given.tier == "all":
-        return [suite for name, suite in known.items() if not given.names or name in given.names]
+    if given.names:
+        return [suite for name, suite in known.items() if name in given.names], []
     quick = list(table.quick) if given.tier == "quick" else []
     if quick and given.within is None and not given.since:
-        return quick
+        return quick, []
     found = changes.changed(CHECKOUT, given.since)
-    selected = table.selected(found.paths)
+    if given.tier == "all":
+        spared = selection.spared(found.paths)
+        reason = f"it only runs after a change of the node image, and there is none in {found.basis}; to run it: make test ARGS="
+        return [suite for suite in known.values() if suite not in spared], [Outcome(suite, left_out=reason + suite.name) for suite in spared]
+    selected = selection.selected(found.paths)
     print(f"Selecting by {found.basis}: {len(found.paths)} files select {len(selected)} of {len(table.suites)} suites.")
-    return quick + (table.in_steps(selected) if quick and given.within is not None else selected)
+    return quick + (table.in_steps(selected) if quick and given.within is not None else selected), []
 
 
 def start(suite: Suite, command: str, seconds: float) -> tuple[int | None, str]:
@@ -82,20 +91,31 @@ def summarize(outcomes: Sequence[Outcome]) -> int:
     return 1 if failed else 0
 
 
+def write_costs() -> int:
+    path = CHECKOUT / suites.TABLE
+    text, told = costs.written(path.read_text(), schedule.Record(STATE, {}).costs())
+    path.write_text(text)
+    print(*told, sep="\n")
+    return 0
+
+
 def main(given: argparse.Namespace) -> int:
     try:
-        table = suites.load()
-        chosen = choose(table, given)
+        selection = Selection(suites.load(), *changes.contents(CHECKOUT))
+        if given.write_costs:
+            return write_costs()
+        chosen, left_out = choose(selection, given)
     except ValueError as error:
         print(f"test: {error}", file=sys.stderr)
         return 2
-    digests = changes.digests(CHECKOUT)
-    record = schedule.Record(STATE, {suite.name: table.fingerprint(suite, digests) for suite in chosen})
+    record = schedule.Record(STATE, selection.fingerprints(chosen))
     resumes = given.tier != "quick" and not given.names and not given.again
     due = [suite for suite in chosen if not (resumes and record.has_passed(suite))]
+    left_out += [Outcome(suite, left_out="it has passed with the same files; --again runs it") for suite in chosen if suite not in due]
+    if given.within is None:
+        due = [each for suite in due for each in suite.steps or [suite]]  # so that each step is measured
     seconds = math.inf if given.within is None else given.within
     planned = schedule.plan(due, seconds)
-    left_out = [Outcome(suite, left_out="it has passed with the same files; --again runs it") for suite in chosen if suite not in due]
     left_out += [Outcome(suite, left_out=schedule.NO_TIME) for suite in due if suite not in planned]
     for suite in planned:
         print(f"{suite.name:20} about {suite.cost + suite.cluster:5} processor s" + (f", and {suite.fresh} more with empty caches" if suite.fresh else ""))

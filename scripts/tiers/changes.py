@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import subprocess
 from dataclasses import dataclass
@@ -38,14 +37,25 @@ def _names(printed: str | None) -> list[str]:
     return [name for name in (printed or "").split("\0") if name]
 
 
-def files(root: Path) -> list[str]:
+def _entries(root: Path) -> set[str]:
     names = _names(_git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard"))
-    names = names or [path.relative_to(root).as_posix() for path in root.rglob("*") if not _GENERATED & set(path.relative_to(root).parts)]
-    return sorted(name for name in set(names) if (root / name).is_file())
+    return set(names or (path.relative_to(root).as_posix() for path in root.rglob("*") if not _GENERATED & set(path.relative_to(root).parts)))
 
 
-def digests(root: Path) -> dict[str, str]:
-    return {name: hashlib.sha256((root / name).read_bytes()).hexdigest() for name in files(root)}
+def files(root: Path) -> list[str]:
+    return sorted(name for name in _entries(root) if (root / name).is_file())
+
+
+def contents(root: Path) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the text of each file, and the target of each symbolic link as a path in the checkout."""
+    texts, links = {}, {}
+    for name in _entries(root):
+        path = root / name
+        if path.is_symlink():
+            links[name] = os.path.normpath(Path(name).parent / path.readlink())
+        elif path.is_file():
+            texts[name] = path.read_bytes().decode(errors="surrogateescape")
+    return texts, links
 
 
 def changed(root: Path, since: str = "") -> Changes:

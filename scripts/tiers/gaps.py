@@ -1,46 +1,38 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check that tests/suites.yml forgets no package, role, scenario or test, and names nothing that is gone."""
+"""Check that the suites of tests/suites.yml reach all code and run all tests, and that the table names nothing that is gone."""
 
 from __future__ import annotations
 
-import re
 import sys
-from collections.abc import Iterator, Sequence
-from fnmatch import fnmatchcase
+from collections.abc import Iterator
 
 from . import changes, suites
+from .graph import matching
+from .selection import Selection
 
-_PART = re.compile(r"plugins/module_utils/[^/]+|(?:roles|molecule|tests)/[^/]+(?=/)")
-_TEST_FILE = re.compile(r"(?:tests|benchmarks)/(?:.+/)?test_[^/]+\.py")
-_SCENARIO = re.compile(r"molecule/([^/]+)/molecule\.yml")
-
-
-def _words(command: str, makefile: str) -> list[str]:
-    """Return the words of a command, and of the recipe if it calls make."""
-    recipes = [recipe for target in re.findall(r"\bmake (\S+)", command) for recipe in re.findall(rf"^{target}:.*((?:\n\t.*)+)", makefile, re.MULTILINE)]
-    return " ".join([command, *recipes]).split()
+_CODE = ("molecule", "playbooks", "plugins", "roles", "simulator", "tests")
+_NO_CODE = ("*.md", "*/__init__.py", "plugins/doc_fragments", "plugins/modules", suites.TABLE)
+_TESTS = ("tests/test_*.py", "tests/*/test_*.py", "benchmarks/*/test_*.py", "molecule/*/molecule.yml")
+_NO_TESTS = ("molecule/inventory", "tests/fixtures")
 
 
-def gaps(table: suites.Table, files: Sequence[str], makefile: str) -> Iterator[str]:
-    patterns = {*table.shared, *(pattern for suite in table.suites for pattern in suite.paths)}
-    # A folder above does not count: the linters' rows name all of plugins/ and roles/. The files of tests/unit are checked below.
-    for part in sorted({found[0] for path in files if (found := _PART.match(path))} - {"tests/unit"}):
-        if not any(fnmatchcase(part, pattern) for pattern in patterns):
-            yield f"{part} is in no row: add it to the suites that test it, or to shared"
-    commands = [_words(suite.command, makefile) for suite in table.suites]
-    tested = {word for words in commands for word in words if "/" in word}
-    scenarios = {"default", *(words[-1] for words in commands if words[0] == "molecule")}  # `make test` runs default
-    for path in files:
-        if _TEST_FILE.fullmatch(path) and not suites.matches(path, tested):
-            yield f"no suite runs {path}: add its folder to a row's slow, or give it a row"
-        if (scenario := _SCENARIO.fullmatch(path)) and scenario[1] not in scenarios:
-            yield f"no suite runs the scenario {scenario[1]}: give it a row"
+def gaps(selection: Selection) -> Iterator[str]:
+    table, graph = selection.table, selection.graph
+    rows = (*table.quick, *table.suites)
+    # What a row only reads does not count: the linters read all of plugins/ and roles/.
+    started = graph.among(pattern for row in rows for pattern in row.runs)
+    idle = matching(graph.files, _TESTS) - matching(graph.files, _NO_TESTS) - started
+    for path in sorted(idle):
+        yield f"no suite runs {path}: give it a row, or add its folder to a row's slow"
+    for path in sorted(matching(graph.files, _CODE) - matching(graph.files, _NO_CODE) - graph.reach(started) - idle):
+        yield f"no suite reaches {path}: test it or remove it; if code computes its name, add it to unseen"
+    patterns = {*(each for row in rows for each in (*row.runs, *row.reads)), *table.unseen, *(each for needed in table.unseen.values() for each in needed)}
     for pattern in sorted(patterns):
-        if not any(suites.matches(path, [pattern]) for path in files):
+        if not matching(graph.files, [pattern]):
             yield f"{pattern} matches no file: correct or remove it"
 
 
 if __name__ == "__main__":
-    problems = gaps(suites.load(), changes.files(suites.CHECKOUT), (suites.CHECKOUT / "Makefile").read_text())
+    problems = gaps(Selection(suites.load(), *changes.contents(suites.CHECKOUT)))
     sys.exit("\n".join(f"{suites.TABLE}: {problem}" for problem in problems) or None)

@@ -30,7 +30,7 @@ class Machine:
 
 @dataclass(frozen=True)
 class Outcome:
-    """``left_out``: the reason why a suite has no result."""
+    """``left_out``: the reason why a suite has no result. ``costs``: what a pass has measured, by the names of rows and steps."""
 
     suite: Suite
     passed: int = 0
@@ -39,26 +39,33 @@ class Outcome:
     left_out: str = ""
     seconds: float = 0.0
     busy: float = 0.0
+    costs: Mapping[str, float] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
 class Record:
-    """A folder with a file for each suite that has passed. ``fingerprints``: of each suite's files before this run."""
+    """A folder with the passes and the measured costs. ``fingerprints``: of each row's files before this run."""
 
     folder: Path
     fingerprints: Mapping[str, str]
 
     def has_passed(self, suite: Suite) -> bool:
-        path = self.folder / f"{suite.name}.passed"
-        return path.exists() and path.read_text() == self.fingerprints[suite.name]
+        path = self.folder / f"{suite.row}.passed"
+        return path.exists() and path.read_text() == self.fingerprints[suite.row]
 
     def keep(self, outcome: Outcome) -> None:
-        path = self.folder / f"{outcome.suite.name}.passed"
+        self.folder.mkdir(parents=True, exist_ok=True)
+        path = self.folder / f"{outcome.suite.row}.passed"
         if outcome.failed:
             path.unlink(missing_ok=True)
-        elif not outcome.left_out:
-            self.folder.mkdir(parents=True, exist_ok=True)
-            path.write_text(self.fingerprints[outcome.suite.name])
+        elif outcome.suite.last and not outcome.left_out:
+            path.write_text(self.fingerprints[outcome.suite.row])
+        for name, cost in outcome.costs.items():
+            (self.folder / f"{name}.cost").write_text(str(max(1, round(cost))))
+
+    def costs(self) -> dict[str, int]:
+        """Return the cost of each row and step in its last run that passed."""
+        return {path.stem: int(path.read_text()) for path in self.folder.glob("*.cost")}
 
 
 def duration(suite: Suite, previous: Suite | None) -> float:
@@ -104,11 +111,19 @@ def run(suites: Sequence[Suite], machine: Machine, seconds: float = math.inf) ->
         except KeyboardInterrupt:
             _clean_up(Outcome(suite), machine)
             raise
-        passed = not outcome.failed and not outcome.left_out
+        passed, ended, created = not outcome.failed and not outcome.left_out, machine.busy(), not cluster_stands
         cluster_stands = passed and any(each.shares_cluster(suite) and fits(each, suite) for each in suites[number + 1 : number + 2])
         if not cluster_stands and (suite.cluster or not passed):
             outcome = _clean_up(outcome, machine)
-        yield replace(outcome, seconds=machine.clock() - started, busy=machine.busy() - busy)
+        costs = _costs(suite, ended - busy, None if cluster_stands else machine.busy() - ended, created) if passed and not outcome.failed else {}
+        yield replace(outcome, seconds=machine.clock() - started, busy=machine.busy() - busy, costs=costs)
+
+
+def _costs(suite: Suite, command: float, cleanup: float | None, created: bool) -> dict[str, float]:
+    """Turn the processor seconds of a command and its cleanup into costs as the table means them."""
+    if suite.of:
+        return {suite.name: command} | ({} if cleanup is None else {suite.of: cleanup})
+    return {} if suite.steps else {suite.name: command - suite.cluster * created}
 
 
 def _outcome(suite: Suite, status: int | None, output: str) -> Outcome:

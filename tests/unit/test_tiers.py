@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The runner of the tests: it selects by the change, resumes, keeps its time limit, and loses no failure."""
+"""The runner of the tests: it finds the changes, resumes, measures, keeps its time limit, and loses no failure."""
 
 from __future__ import annotations
 
@@ -13,12 +13,14 @@ from itertools import pairwise
 from pathlib import Path
 
 import pytest
+import yaml
 from support import go, slow
 from support.playbooks import ansible_playbook
-from tiers import changes, gaps, process, results, schedule, suites
+from tiers import changes, costs, process, results, schedule, suites
+from tiers.selection import Selection
 
 ROLES = ["db", "db_aws", "web", "cache", "queue"]
-FILES = [f"roles/{role}/{name}" for role in ROLES for name in ("tasks/main.yml", "README.md")] + ["core/a.py", "README.md"]
+FILES = [f"roles/{role}/{name}" for role in ROLES for name in ("tasks/main.yml", "vars/main.yml")] + ["core/a.py", "README.md"]
 SEEDS = range(200)
 
 
@@ -26,27 +28,35 @@ def document(chance):
     rows = {}
     for number in range(chance.randint(1, 12)):
         kind = {"scenario": f"s{number}", "env": chance.choice([{}, {}, {"IMAGE": "build"}])} if chance.random() < 0.6 else {"command": f"run {number}"}
-        rows[f"s{number}"] = kind | {"roles": chance.sample(ROLES, 2), "cost": chance.choice([30, 80, 80, 400, 2000]), "fresh": chance.choice([0, 0, 1200])}
+        rows[f"s{number}"] = kind | {
+            "runs": [f"roles/{role}" for role in chance.sample(ROLES, 2)],
+            "cost": chance.choice([30, 80, 80, 400, 2000]),
+            "fresh": chance.choice([0, 0, 1200]),
+        }
     quick = {"first": {"command": "run first", "cost": 1100, "fresh": 800}}
-    return {"cluster": 130, "quick": quick, "shared": {"selects": "s0", "paths": ["core"]}, "suites": rows}
+    return {"cluster": 130, "quick": quick, "shared": ["core"], "suites": rows}
 
 
 def names(found):
     return [suite.name for suite in found]
 
 
-# --- selection
+def selection(given, texts=None):
+    return Selection(suites.parse(given), texts or dict.fromkeys(FILES, ""), {})
+
+
+# --- selection; test_tiers_selection.py follows the code
 
 
 def test_a_change_selects_the_rows_that_name_it_cheapest_first():
     for chance in map(random.Random, SEEDS):
         given, changed = document(chance), chance.sample(FILES, chance.randint(0, 3))
-        rows, roles = given["suites"], {path.split("/")[1] for path in changed if path.startswith("roles/")}
-        selected = suites.parse(given).selected(changed)
-        assert set(names(selected)) == {name for name, row in rows.items() if roles & set(row["roles"])} | ({"s0"} if "core/a.py" in changed else set())
-        costs = [rows[name]["cost"] + rows[name]["fresh"] + 130 * ("scenario" in rows[name]) for name in names(selected)]
-        assert costs == sorted(costs)
-        assert suites.parse(given | {"suites": dict(reversed(rows.items()))}).selected(changed[::-1]) == selected
+        rows, roles = given["suites"], {"/".join(path.split("/")[:2]) for path in changed}
+        selected = selection(given).selected(changed)
+        assert set(names(selected)) == {name for name, row in rows.items() if roles & {*row["runs"], "core/a.py"}}
+        totals = [rows[name]["cost"] + rows[name]["fresh"] + 130 * ("scenario" in rows[name]) for name in names(selected)]
+        assert totals == sorted(totals)
+        assert selection(given | {"suites": dict(reversed(rows.items()))}).selected(changed[::-1]) == selected
 
 
 @pytest.mark.parametrize(
@@ -63,29 +73,6 @@ def test_a_change_selects_the_rows_that_name_it_cheapest_first():
 def test_a_mistyped_row_is_refused(row):
     with pytest.raises(ValueError, match=r"tests/suites\.yml, odd: "):
         suites.parse(document(random.Random(0)) | {"suites": {"odd": row}})
-
-
-def test_lint_names_each_part_that_no_row_has():
-    rows = {
-        "db": {"scenario": "db", "roles": ["db"], "packages": ["_db"], "cost": 1},
-        "unit": {"slow": ["tests/unit/db"], "paths": ["roles", "plugins"], "cost": 1},
-        "pages": {"command": "make pages", "paths": ["tests/pages"], "cost": 1},
-    }
-    table = suites.parse({"cluster": 1, "quick": {}, "shared": {"selects": "db"}, "suites": rows})
-    files = ["roles/db/a.yml", "plugins/module_utils/_db/a.py", "molecule/db/molecule.yml", "tests/unit/db/test_a.py", "tests/pages/test_a.py"]
-    makefile = "pages: python\n\t@pytest tests/pages/test_a.py\n\nother:\n\t@pytest tests/pages\n"
-    assert list(gaps.gaps(table, files, makefile)) == []
-    forgotten = {
-        "roles/db2/a.yml": "roles/db2 is in no row",
-        "plugins/module_utils/_new/a.py": "plugins/module_utils/_new is in no row",
-        "tests/new/a.yml": "tests/new is in no row",
-        "molecule/new/molecule.yml": "no suite runs the scenario new",
-        "tests/unit/new/test_a.py": "no suite runs tests/unit/new/test_a.py",
-        "tests/pages/test_b.py": "no suite runs tests/pages/test_b.py",
-    }
-    for path, said in forgotten.items():
-        assert said in "\n".join(gaps.gaps(table, [*files, path], makefile))
-    assert "roles/db matches no file" in "\n".join(gaps.gaps(table, files[1:], makefile))
 
 
 def git(folder, *arguments, hour=0):
@@ -146,19 +133,88 @@ def test_a_pass_counts_until_a_file_of_the_suite_changes(tmp_path):
     for seed in SEEDS[:40]:
         chance = random.Random(seed)
         given = document(chance)
-        table, digests = suites.parse(given), dict.fromkeys(FILES, "before")
-        record = schedule.Record(tmp_path / str(seed), {suite.name: table.fingerprint(suite, digests) for suite in table.suites})
+        table, texts = suites.parse(given), dict.fromkeys(FILES, "before")
+        record = schedule.Record(tmp_path / str(seed), selection(given, texts).fingerprints(table.suites))
         ends = {suite.name: chance.choice([{"passed": 1}, {"passed": 1}, {"failed": ["a"]}, {"left_out": "stopped"}]) for suite in table.suites}
         for suite in table.suites:
             if "failed" in ends[suite.name]:
                 record.keep(schedule.Outcome(suite, passed=1))  # in an earlier run
             record.keep(schedule.Outcome(suite, **ends[suite.name]))
         path = chance.choice(FILES)
-        after = chance.choice([digests | {path: "after"}, digests | {f"{path}.new": "before"}, {name: "before" for name in FILES if name != path}])
-        record = schedule.Record(record.folder, {suite.name: table.fingerprint(suite, after) for suite in table.suites})
+        after = chance.choice([texts | {path: "after"}, texts | {f"{path}.new": "before"}, {name: "before" for name in FILES if name != path}])
+        record = schedule.Record(record.folder, selection(given, after).fingerprints(table.suites))
         for suite in table.suites:
-            touched = path.startswith(("core/", *(f"roles/{role}/" for role in given["suites"][suite.name]["roles"])))
+            touched = path.startswith(("core/", *(f"{role}/" for role in given["suites"][suite.name]["runs"])))
             assert record.has_passed(suite) == ("passed" in ends[suite.name] and not touched), seed
+
+
+# --- costs
+
+TABLE = """# The head.
+cluster: 130
+quick:
+  first:
+    command: run first
+    cost: 1 # starts a server
+suites:
+  a: {scenario: a, cost: 2, fresh: 400} # compiles
+  b: {scenario: b, cost: 3}
+  broken: {command: fail, cost: 4}
+
+  old:
+    cost: 5 # measured
+    command: fail
+  walk:
+    command: make walk
+    cleanup: leave
+    cost: 6
+    always: one
+    steps:
+      one: 7
+      two: 8
+"""
+MEASURED = """# The head.
+cluster: 130
+quick:
+  first:
+    command: run first
+    cost: 1000 # measured; starts a server
+suites:
+  a: {scenario: a, cost: 70, fresh: 400} # measured; compiles
+  b: {scenario: b, cost: 170} # measured
+  broken: {command: fail, cost: 4}
+
+  old:
+    cost: 5 # measured
+    command: fail
+  walk:
+    command: make walk
+    cleanup: leave
+    cost: 40 # measured
+    always: one
+    steps:
+      one: 11 # measured
+      two: 22 # measured
+"""
+
+
+def test_the_costs_of_passes_go_into_the_table_without_those_of_the_cluster(tmp_path):
+    takes, spent = {"first": 1000, "a": 70, "b": 300, "walk-one": 11, "walk-two": 22}, []
+
+    def run(suite, command, seconds):
+        spent.append(40 if command == suite.cleanup else takes.get(suite.name, 9))
+        return int(command == "fail"), ""
+
+    table = suites.parse(yaml.safe_load(TABLE))
+    record = schedule.Record(tmp_path, {suite.name: "files" for suite in (*table.quick, *table.suites)})
+    (walk,) = (suite for suite in table.suites if suite.steps)
+    for outcome in schedule.run([*table.quick, *table.in_steps(table.suites)], schedule.Machine(run, float, lambda: sum(spent))):
+        assert record.has_passed(walk) == (outcome.suite not in (*table.quick, *walk.steps)), "a row passes with its last step"
+        record.keep(outcome)
+    record.keep(schedule.Outcome(walk.steps[0], failed=["later"]))
+    text, told = costs.written(TABLE, record.costs() | {"gone": 1})
+    assert (text, told[-1].rpartition(": ")[2], record.has_passed(walk)) == (MEASURED, "broken", False)
+    assert costs.written(text, record.costs())[0] == text
 
 
 # --- the time limit
@@ -217,12 +273,12 @@ def test_steps_run_in_order_on_one_cluster_and_the_other_suites_get_the_rest():
     seen = set()
     for chance in map(random.Random, SEEDS):
         given, machine, seconds = document(chance), Machine(chance), chance.choice([2000, 4800, 9000])
-        costs = {name: chance.choice([100, 400, 1500]) for name in "abcde"}
-        given["suites"]["walk"] = {"command": "make walk", "cleanup": "leave", "env": {"OF": "walk"}, "cost": 90, "steps": costs, "always": "b"}
+        parts = {name: chance.choice([100, 400, 1500]) for name in "abcde"}
+        given["suites"]["walk"] = {"command": "make walk", "cleanup": "leave", "env": {"OF": "walk"}, "cost": 90, "steps": parts, "always": "b"}
         table = suites.parse(given)
-        planned = schedule.plan([*table.quick, *table.in_steps(table.selected(chance.sample(FILES, 3)))], seconds)
+        planned = schedule.plan([*table.quick, *table.in_steps(selection(given).selected(chance.sample(FILES, 3)))], seconds)
         steps = [name for name in names(planned) if name.startswith("walk")]
-        assert names(planned)[1 : len(steps) + 1] == [f"walk-{name}" for name in costs]
+        assert names(planned)[1 : len(steps) + 1] == [f"walk-{name}" for name in parts]
         outcomes = {outcome.suite.name: outcome for outcome in machine.outcomes(planned, seconds)}
         assert (list(outcomes), machine.cluster) == (names(planned), None)
         for before, name in pairwise(steps):
