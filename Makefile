@@ -66,11 +66,11 @@ test: machine ## run the quick tests: lint, unit tests, and every role once on a
 	@python scripts/test.py $(ARGS)
 
 .PHONY: test-changed
-test-changed: machine ## run the suites that your changes select in tests/suites.yml; to only see them: ARGS=--list
+test-changed: machine ## run the suites of tests/suites.yml that reach your changes; to only see them: ARGS=--list
 	@python scripts/test.py --tier=changed $(ARGS)
 
 .PHONY: test-all
-test-all: machine ## run make test and every suite, but skip those that have passed with the same files; takes hours
+test-all: machine ## run make test and every suite, but skip those that have passed with the same files, and those of an unchanged node image; takes hours
 	@python scripts/test.py --tier=all $(ARGS)
 
 .PHONY: lint
