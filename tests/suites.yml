@@ -35,7 +35,7 @@ quick:
     runs: [molecule/default, molecule/*/vars.yml]
     cleanup: molecule destroy
     cost: 1100
-    fresh: 1000
+    fresh: 700
 
 # Every suite reads these.
 shared: [requirements*, scripts/bootstrap]
@@ -216,7 +216,7 @@ suites:
   registry: {scenario: registry, cost: 80}
   registry_aws: {scenario: registry_aws, cost: 80}
   release: {scenario: release, cost: 180}
-  s3: {scenario: s3, cost: 80}
+  s3: {scenario: s3, cost: 80, fresh: 300} # compiles the server
   secrets: {scenario: secrets, cost: 80}
   secrets_aws: {scenario: secrets_aws, cost: 180}
   kind-packages:

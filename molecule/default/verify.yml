@@ -18,9 +18,6 @@
 - name: Verify the role redis
   ansible.builtin.import_playbook: ../redis/verify.yml
 
-- name: Verify the role s3
-  ansible.builtin.import_playbook: ../s3/verify.yml
-
 - name: Verify the role mysql
   ansible.builtin.import_playbook: ../mysql/verify.yml
 
