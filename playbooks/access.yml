@@ -13,6 +13,10 @@
         checks: "{{ slipway.run.mistakes }}"
         inventory: true
 
+    - name: Read the names that only score.yaml has
+      ansible.builtin.include_tasks: tasks/score.yml
+      when: slipway_services | rejectattr('name', 'defined') | length > 0
+
     - name: Note the way to the environment
       ansible.builtin.import_tasks: tasks/door.yml
 

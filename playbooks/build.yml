@@ -15,16 +15,6 @@
       ansible.builtin.import_tasks: tasks/begin.yml
       tags: always
 
-    - name: Start building the node image in the background
-      ansible.builtin.include_role:
-        name: slipway.platform.kind
-        tasks_from: prefetch
-        apply: {tags: kind}
-      vars:
-        kind_directory: "{{ slipway_state_dir }}/kind"
-      when: cluster_provider == 'kind' and kind_result is not defined
-      tags: kind
-
     - name: Ensure the certificates of the local services
       slipway.platform.local_ca:
         path: "{{ slipway_state_dir }}/tls"
@@ -32,55 +22,19 @@
       tags: [registry, postgres, ingress]
 
   tasks:
-    - name: Ensure the registry
-      ansible.builtin.import_tasks: tasks/registry.yml
-
-    - name: Show the promoted services, which are not built
-      ansible.builtin.debug:
-        msg: "{{ __slipway_serving.notes }}"
-      when: slipway.kept.all
-      tags: image
-
-    - name: Build the service images
-      ansible.builtin.include_role:
-        name: slipway.platform.image
-        apply: {tags: image}
+    - name: Ensure the registry and the images
+      ansible.builtin.include_tasks: "{{ __slipway_stage_step }}"
+      loop: "{{ __steps | slipway.platform.steps }}"
+      loop_control: {loop_var: __slipway_stage_step}
       vars:
-        image_registry: "{{ slipway.registry_access }}"
-        image_services: "{{ [] if slipway.kept.all else __slipway_score.builds }}"
-        image_tagged: "{{ slipway.tagged }}"
-        image_lock_file: "{{ slipway.images_lock }}"
-        image_refresh: "{{ (refresh | default('')).split(',') | map('trim') | select | list }}"
-        image_record_dir: "{{ slipway_state_dir }}/images"
-        image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"
-      when: not slipway.kept.all or slipway.tagged | length > 0
-      tags: image
-
-    - name: Check the bypass for the checkout before anything is provisioned
-      slipway.platform.serving_admit:
-        store: "{{ slipway.store }}"
-        scope: "{{ __slipway_scope }}"
-        images: "{{ image_result.images }}"
-      when: checkout | default(false) | bool and __slipway_deploys | default(false)
-      tags: image
-
-    - name: Remove the oldest tags of commits from images that near ECR's limit
-      slipway.platform.ecr_tags:
-        images: "{{ image_result.images.values() | map(attribute='reference') }}"
-        project_dir: "{{ slipway_project_dir }}"
-      when: tag is defined and registry_provider == 'ecr' and not ansible_check_mode
-      tags: image
-
-    - name: Add the given tag to the images of the services
-      slipway.platform.image_promote:
-        images: "{{ dict(__images | zip(__images | map('regex_replace', '@.*', ':' ~ tag))) | dict2items('source', 'destination') }}"
-        ca_file: "{{ slipway.registry_access.ca_file }}"
-        auth_file: "{{ slipway.registry_access.auth_file }}"
-        aws_profile: "{{ slipway.registry_access.aws_profile }}"
-      vars:
-        __images: "{{ image_result.images.values() | map(attribute='reference') }}"
-      when: tag is defined and not slipway.kept.all and __slipway_score.builds | length > 0 and not ansible_check_mode
-      tags: image
+        __steps:
+          - tasks/node_image.yml: "{{ cluster_provider == 'kind' and kind_result is not defined }}"
+          - tasks/registry.yml: "{{ not slipway.guest_of }}"
+          - tasks/kept_images.yml: "{{ slipway.kept.all }}"
+          - tasks/image.yml: "{{ not slipway.kept.all or slipway.tagged | length > 0 }}"
+          - tasks/bypassed.yml: "{{ checkout | default(false) | bool and __slipway_deploys | default(false) }}"
+          - tasks/tagged.yml: "{{ tag is defined and not ansible_check_mode }}"
+      tags: always
 
   post_tasks:
     - name: End the stage

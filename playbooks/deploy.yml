@@ -21,79 +21,57 @@
       ansible.builtin.import_tasks: tasks/door.yml
       tags: release
 
-    # In the first run with backups, the point before a migration needs it earlier than the CronJobs do.
-    - name: Ensure the image with restic
-      ansible.builtin.include_role:
-        name: slipway.platform.backup
-        tasks_from: image
-        apply: {tags: backup, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
-      vars:
-        backup_registry: "{{ slipway.registry }}"
-      when: slipway.saves_files and release_result is defined and not slipway.backups.image
-      tags: backup
-
-    - name: Release the services
+    - name: Release the services, and save what that changes
       block:
         - name: Release the services
-          ansible.builtin.import_tasks: tasks/release.yml
+          ansible.builtin.include_tasks: "{{ __slipway_stage_step }}"
+          loop: "{{ __steps | slipway.platform.steps }}"
+          loop_control: {loop_var: __slipway_stage_step}
           vars:
+            __steps:
+              # In the first run with backups, the point before a migration needs it earlier than the CronJobs do.
+              - tasks/backup_image.yml: "{{ slipway.saves_files and release_result is defined and not slipway.backups.image }}"
+              - tasks/release.yml
             release_services: "{{ slipway.services }}"
             release_images: "{{ slipway.kept.images if slipway.kept.all else image_result.images | default({}) }}"
             release_imported: "{{ image_result.imported | default({}) | combine(slipway.kept.imported) }}"
             release_signer: "{{ promotion_signer | default({}) }}"
             release_registry: "{{ slipway.registry_access }}"
+          tags: always
 
-        - name: Note the end of the release
-          ansible.builtin.set_fact:
-            __slipway_released: true
-          when: slipway_backups is defined
+        - name: Follow the release with observability and backups
+          ansible.builtin.include_tasks: "tasks/{{ __slipway_stage_step }}"
+          loop: "{{ __steps | slipway.platform.steps }}"
+          loop_control: {loop_var: __slipway_stage_step}
+          vars:
+            __steps:
+              - answering.yml: "{{ __slipway_observes_last | default(false) }}"
+              - unused.yml: "{{ __release | default({}) is changed }}"
+              - "{{ slipway.steps.backup }}"
+          tags: always
+
+        - name: Name the data that no service uses
+          ansible.builtin.import_tasks: tasks/unused_data.yml
+          tags: release
+
+        - name: End the stage
+          ansible.builtin.import_tasks: tasks/end.yml
           tags: always
       always:
-        - name: Save the secrets that a failed release may have used
+        # A failed release may have used new secrets, too.
+        - name: Save the secrets and records
           ansible.builtin.import_tasks: tasks/save.yml
-          when: __slipway_released is not defined
           tags: always
 
-    - name: Add observability after a first release
-      ansible.builtin.include_tasks:
-        file: tasks/answering.yml
-        apply: {tags: observability}
-      when: __slipway_observes_last | default(false)
-      tags: observability
-
-    - name: Remove what no revision needs any more
-      ansible.builtin.import_tasks: tasks/unused.yml
-
-    - name: Ensure the backups
-      ansible.builtin.import_tasks: tasks/backup.yml
-
-    - name: Name the data that no service uses
-      ansible.builtin.import_tasks: tasks/unused_data.yml
-      tags: release
-
   post_tasks:
-    - name: End the stage
-      ansible.builtin.import_tasks: tasks/end.yml
-      tags: always
-
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
-      tags: always
-
-    - name: Wait for the DNS records
-      ansible.builtin.import_tasks: tasks/published.yml
-      tags: release
-
-    - name: Show the summary
-      slipway.platform.summary:
-        environment: "{{ slipway_environment }}"
-        ca_file: "{{ ingress_result.ca_file }}"
-        kubeconfig: "{{ slipway.kubeconfig }}"
-        namespace: "{{ slipway_namespace }}"
-        services: "{{ release_result.services }}"
-        versions: "{{ slipway.closing.versions }}"
-        stages: "{{ __slipway_stages }}"
-        notes: "{{ slipway.closing.notes + __slipway_start.notes | default([]) }}"
-        next_steps: "{{ slipway.closing.next_steps }}"
-        path: "{{ slipway_state_dir }}/summary.json"
+    - name: Show how to reach the services
+      ansible.builtin.include_tasks:
+        file: "{{ __slipway_stage_step }}"
+        apply: {tags: release}
+      loop: "{{ __steps | slipway.platform.steps }}"
+      loop_control: {loop_var: __slipway_stage_step}
+      vars:
+        __steps:
+          - tasks/published.yml: "{{ ingress_dns is defined }}"
+          - tasks/summary.yml
       tags: release

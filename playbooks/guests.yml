@@ -29,7 +29,9 @@
         guests_result: "{{ __guests.guests }}"
 
     - name: Ensure the gateway passes their domains on
-      ansible.builtin.import_tasks: tasks/ingress.yml
+      ansible.builtin.include_tasks: "tasks/{{ __slipway_role }}"
+      loop: "{{ slipway.steps.ingress }}"
+      loop_control: {loop_var: __slipway_role}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

@@ -220,7 +220,9 @@
       ansible.builtin.import_tasks: tasks/unused.yml
 
     - name: Ensure the backups of what the version has added
-      ansible.builtin.include_tasks: tasks/backup.yml
+      ansible.builtin.include_tasks: "tasks/{{ __slipway_role }}"
+      loop: "{{ slipway.steps.backup }}"
+      loop_control: {loop_var: __slipway_role}
       when: __promotion_provisions
 
     - name: Name the new volumes that have no backups yet

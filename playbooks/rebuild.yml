@@ -44,7 +44,8 @@
         certificates: "{{ slipway.certificates }}"
 
     - name: Ensure the registry
-      ansible.builtin.import_tasks: tasks/registry.yml
+      ansible.builtin.include_tasks: tasks/registry.yml
+      when: not slipway.guest_of
 
     - name: Ensure the cluster, its services and their data
       ansible.builtin.import_tasks: tasks/provision.yml
@@ -82,7 +83,9 @@
 
     # The records still name the load balancer of the lost cluster. They move only now that the services answer.
     - name: Move the DNS records
-      ansible.builtin.include_tasks: tasks/ingress.yml
+      ansible.builtin.include_tasks: "tasks/{{ __slipway_role }}"
+      loop: "{{ slipway.steps.ingress }}"
+      loop_control: {loop_var: __slipway_role}
       vars:
         __slipway_records: replace
       when: __rebuild.plan.fresh and ingress_provider == 'aws'
@@ -92,7 +95,9 @@
       when: __slipway_observes_last | default(false)
 
     - name: Ensure the backups
-      ansible.builtin.import_tasks: tasks/backup.yml
+      ansible.builtin.include_tasks: "tasks/{{ __slipway_role }}"
+      loop: "{{ slipway.steps.backup }}"
+      loop_control: {loop_var: __slipway_role}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

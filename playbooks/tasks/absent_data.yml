@@ -8,14 +8,8 @@
     snapshot: "{{ postgres_snapshot | default('') }}"
     whole: "{{ slipway_stage != 'deploy' and ['backup', 'postgres'] is subset(slipway.run.selected) }}"
     begins: "{{ __start_begins | default(false) }}"
-  register: __start
+  register: __slipway_start
   when:
     - slipway_backups is defined or postgres_provider == 'rds'
     - not slipway_offline | default(false)
     - slipway_stage == 'promote' or slipway.run.selected | difference(['registry', 'image', 'kind', 'eks', 'ingress', 'observability']) | length > 0
-
-# A task that is skipped would overwrite what it has registered before.
-- name: Note the absent data
-  ansible.builtin.set_fact:
-    __slipway_start: "{{ __start }}"
-  when: __start.again | default(false) or __start.notes | default([]) | length > 0

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the RabbitMQ servers
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.amqp
-    apply: {tags: amqp, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     amqp_kubeconfig: "{{ slipway.kubeconfig }}"
     amqp_namespace: "{{ slipway.namespaces.amqp }}"

@@ -1,12 +1,19 @@
 ---
 # The rest of a first run. The services answer already, and somebody may stop the run here.
-- name: Save the release
-  ansible.builtin.import_tasks: end.yml
+- name: Add observability after a first release
+  tags: observability
+  block:
+    - name: Save the release
+      ansible.builtin.import_tasks: end.yml
 
-- name: Show how to reach the services, which answer now
-  ansible.builtin.debug:
-    msg: "{{ slipway.closing.requests }}"
-  when: slipway.closing.requests | length > 0 and not ansible_check_mode
+    - name: Show how to reach the services, which answer now
+      ansible.builtin.debug:
+        msg: "{{ slipway.closing.requests }}"
+      when: slipway.closing.requests | length > 0 and not ansible_check_mode
 
-- name: Ensure metrics, logs and alerts
-  ansible.builtin.import_tasks: observability.yml
+    - name: Ensure metrics, logs and alerts
+      ansible.builtin.include_tasks: "{{ __slipway_role }}"
+      loop: "{{ slipway.steps.observability }}"
+      loop_control: {loop_var: __slipway_role}
+      vars:
+        __slipway_first: false

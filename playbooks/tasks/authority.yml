@@ -7,23 +7,18 @@
     rotation: "{{ __slipway_step }}"
   register: __slipway_authority
 
-- name: Ensure the registry
-  ansible.builtin.include_tasks: registry.yml
-
-- name: Ensure the kind cluster
-  ansible.builtin.include_tasks: kind.yml
-
-- name: Ensure the gateway
-  ansible.builtin.include_tasks: ingress.yml
-
-- name: Ensure the PostgreSQL databases
-  ansible.builtin.include_tasks: postgres.yml
-
-- name: Ensure the servers of other resources
-  ansible.builtin.include_tasks: servers.yml
-
-- name: Ensure the secrets
-  ansible.builtin.include_tasks: secrets.yml
+- name: Ensure the registry, the cluster and its services
+  ansible.builtin.include_tasks: "{{ __slipway_role }}"
+  loop: "{{ __steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __slipway_role}
+  vars:
+    __steps:
+      - registry.yml: "{{ not slipway.guest_of }}"
+      - kind.yml: "{{ slipway.runs_cluster }}"
+      - "{{ slipway.steps.ingress }}"
+      - "{{ slipway.steps.postgres }}"
+      - "{{ slipway.steps.servers }}"
+      - "{{ slipway.steps.secrets }}"
 
 - name: Release the services
   ansible.builtin.include_tasks: release.yml

@@ -1,12 +1,11 @@
 ---
-# Before the roles with data, whose pods may wait for the store's mount.
 - name: Ensure the backup store
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.backup
     tasks_from: store
-    apply: {tags: backup}
+    public: false
+    rolespec_validate: false
   vars:
     backup_settings: "{{ slipway.backups }}"
     backup_new_store: "{{ new_store | default(false) }}"
-  when: slipway.backups | length > 0
   tags: backup

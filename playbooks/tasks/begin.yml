@@ -1,16 +1,16 @@
 ---
-# Only the first stage of a run needs these checks.
-- name: Check everything before changing anything
+- name: Begin the run, or go on with it
   ansible.builtin.include_tasks:
-    file: look.yml
+    file: "{{ __slipway_beginning }}"
     apply: {tags: always}
-  when: __slipway_score is not defined
-
-- name: Take the Lease of a cluster that did not answer before
-  ansible.builtin.include_tasks:
-    file: lease.yml
-    apply: {tags: always}
-  when: __slipway_lease.held | default(none) is false and slipway.run.needs_lease
+  loop: "{{ __steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __slipway_beginning}
+  vars:
+    __steps:
+      # Only the first stage of a run needs these checks.
+      - look.yml: "{{ __slipway_score is not defined }}"
+      # The cluster did not answer before.
+      - lease.yml: "{{ __slipway_score is defined and __slipway_lease.held | default(none) is false and slipway.run.needs_lease }}"
 
 - name: Note the start time of the stage
   ansible.builtin.set_fact:

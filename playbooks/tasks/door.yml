@@ -1,8 +1,4 @@
 ---
-- name: Read the names that only score.yaml has
-  ansible.builtin.include_tasks: score.yml
-  when: __slipway_score is not defined and slipway_services | rejectattr('name', 'defined') | length > 0
-
 - name: Note the way to the environment for ./slipway
   slipway.platform.door:
     home: "{{ slipway.home | default(omit, true) }}"

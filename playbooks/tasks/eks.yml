@@ -3,7 +3,6 @@
 - name: Set the company's login as a fact
   ansible.builtin.set_fact:
     __slipway_oidc: "{{ slipway.login or eks_oidc | default({}) }}"
-  when: cluster_provider == 'eks'
   tags: eks
 
 # Environments that share a cluster must have the same settings for it.
@@ -18,5 +17,4 @@
     eks_shared_storage: "{{ slipway.shares_volumes }}"
     eks_tags: "{{ aws_tags | default({}) }}"
     eks_auto_mode_vcpus: "{{ (__slipway_estimate | default({})).auto_mode_vcpus | default(2, true) }}"
-  when: cluster_provider == 'eks'
   tags: eks

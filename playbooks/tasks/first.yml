@@ -4,6 +4,7 @@
   ansible.builtin.include_tasks:
     file: registry.yml
     apply: {check_mode: true}
+  when: not slipway.guest_of
 
 - name: Find the descriptions of the release
   ansible.builtin.import_tasks: kept.yml

@@ -1,15 +1,10 @@
 ---
-- name: Find out whether the gateway must stay in the mesh
-  ansible.builtin.include_tasks:
-    file: mesh_needed.yml
-    apply: {tags: ingress}
-  when: "'ingress' in slipway.mesh.leaving"
-  tags: ingress
-
 - name: Ensure the gateway
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.ingress
-    apply: {tags: ingress, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+    rolespec_validate: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     ingress_kubeconfig: "{{ slipway.kubeconfig }}"
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
@@ -28,14 +23,4 @@
     ingress_cidrs: "{{ [slipway.cluster.vpc.cidr] if slipway.cluster.vpc is defined else [] }}"
     ingress_tags: "{{ slipway.tags }}"
     ingress_tags_allowed: "{{ slipway.cluster.user_tags | default(false) }}"
-  tags: ingress
-
-# If the chart fails next, a run without the option must know what to undo.
-- name: Save the owner of the DNS records
-  ansible.builtin.include_tasks:
-    file: end.yml
-    apply: {tags: ingress}
-  vars:
-    slipway_results: [ingress_result]
-  when: (ingress_result | default({})).dns is defined
   tags: ingress

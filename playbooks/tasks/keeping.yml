@@ -4,10 +4,9 @@
   ansible.builtin.import_tasks: end.yml
 
 - name: Run the roles again that have kept something
-  ansible.builtin.include_tasks: "{{ __slipway_keeper }}.yml"
-  loop: "{{ slipway.run.keeping }}"
-  loop_control:
-    loop_var: __slipway_keeper
+  ansible.builtin.include_tasks: "{{ __slipway_role }}"
+  loop: "{{ slipway.steps.keeping }}"
+  loop_control: {loop_var: __slipway_role}
 
 - name: Save their results
   ansible.builtin.import_tasks: end.yml

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the kind cluster
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.kind
-    apply: {tags: kind}
+    public: false
+    rolespec_validate: false
   vars:
     kind_name: "slipway-{{ slipway.local_name }}"
     kind_directory: "{{ slipway_state_dir }}/kind"
@@ -11,5 +12,4 @@
     kind_ports: "{{ [{'host': ingress_http_port, 'node': 30080}, {'host': ingress_https_port, 'node': 30443}] }}"
     kind_registries: "{{ [{'host': registry_result.host} | combine(registry_result.node_host)] if registry_result.node_host is defined else [] }}"
     kind_oidc: "{{ slipway.login }}"
-  when: slipway.runs_cluster
   tags: kind

@@ -9,19 +9,14 @@
     take_over: "{{ take_over | default(false) }}"
   register: __slipway_lease
 
-- name: Read the results that another run has changed
+- name: Catch up with other runs
   ansible.builtin.include_tasks:
-    file: returned.yml
+    file: "{{ __slipway_leased }}"
     apply: {tags: always}
-  when: __slipway_lease.outdated and __slipway_score is not defined
-
-- name: Stop if the run began with outdated results
-  ansible.builtin.fail:
-    msg: "the cluster of {{ slipway_environment }} answers now, and has newer results than this run began with: repeat this command"
-  when: __slipway_lease.outdated and __slipway_score is defined and not take_over | default(false) | bool
-
-- name: Wake the environment first
-  ansible.builtin.include_tasks:
-    file: waking.yml
-    apply: {tags: always}
-  when: __slipway_lease.asleep | length > 0 and slipway.run.asleep == 'wakes'
+  loop: "{{ __steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __slipway_leased}
+  vars:
+    __steps:
+      - returned.yml: "{{ __slipway_lease.outdated and __slipway_score is not defined }}"
+      - outdated.yml: "{{ __slipway_lease.outdated and __slipway_score is defined and not take_over | default(false) | bool }}"
+      - waking.yml: "{{ __slipway_lease.asleep | length > 0 and slipway.run.asleep == 'wakes' }}"

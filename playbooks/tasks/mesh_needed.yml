@@ -6,3 +6,4 @@
     namespaces: ["{{ slipway_namespace }}"]
     mesh: true
   register: __slipway_mesh_needed
+  tags: always

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the MariaDB servers
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.mysql
-    apply: {tags: mysql, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     mysql_kubeconfig: "{{ slipway.kubeconfig }}"
     mysql_namespace: "{{ slipway.namespaces.mysql }}"

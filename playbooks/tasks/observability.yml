@@ -1,20 +1,13 @@
 ---
 - name: Read the settings of metrics and logs
   ansible.builtin.import_tasks: observability_facts.yml
-  tags: observability
 
-- name: Find out whether the reader of metrics must stay in the mesh
-  ansible.builtin.include_tasks:
-    file: mesh_needed.yml
-    apply: {tags: observability}
-  when: "'observability' in slipway.mesh.leaving"
-  tags: observability
-
-# If the profile is off, the role only has to run when it ran with another one before.
 - name: Ensure metrics, logs and alerts
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.observability
-    apply: {tags: observability, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+    rolespec_validate: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     observability_provider: "{{ __slipway_observability_provider }}"
     observability_profile: "{{ __slipway_observability_profile }}"
@@ -39,13 +32,4 @@
     observability_secret_files: "{{ slipway.stack.secret_files }}"
     observability_mesh: "{{ slipway.mesh.joins or __slipway_mesh_needed.mesh | default(false) }}"
     observability_tags: "{{ slipway.tags }}"
-  when:
-    - not __slipway_observes_last
-    - __slipway_observability_profile != 'off' or (observability_result | default({})).profile | default('off') != 'off'
-  tags: observability
-
-- name: Warn of rules that nothing evaluates
-  slipway.platform.service_rules_info:
-    services: "{{ __slipway_score.services }}"
-  when: __slipway_observability_profile == 'off'
   tags: observability

@@ -2,12 +2,13 @@
 # Before the gateway, which creates the namespace of the pages and may read its secrets.
 - name: Read the settings of metrics and logs
   ansible.builtin.import_tasks: observability_facts.yml
+  tags: ingress
 
 - name: Check that the cluster can take metrics and logs
   ansible.builtin.include_role:
     name: slipway.platform.observability
     tasks_from: cluster.yml
-    apply: {tags: observability}
+    apply: {tags: [ingress, observability]}
   vars:
     observability_provider: "{{ __slipway_observability_provider }}"
     observability_profile: "{{ __slipway_observability_profile }}"
@@ -18,4 +19,4 @@
     observability_storage_class: "{{ __slipway_observability_class }}"
     observability_watched: "{{ slipway.watched }}"
     observability_cluster: "{{ slipway.observability_cluster }}"
-  tags: observability
+  tags: [ingress, observability]

@@ -6,5 +6,4 @@
     name: "openshift-{{ slipway_environment }}"
     namespace: kube-system
     definitions: ["{{ lookup('ansible.builtin.template', 'openshift.yml.j2') | from_yaml }}"]
-  when: ingress_provider == 'openshift'
   tags: always

@@ -1,15 +1,10 @@
 ---
-- name: Choose the RDS instance
-  ansible.builtin.include_tasks:
-    file: rds_name.yml
-    apply: {tags: postgres}
-  when: postgres_provider == 'rds'
-  tags: postgres
-
 - name: Ensure the PostgreSQL databases
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.postgres
-    apply: {tags: postgres, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+    rolespec_validate: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     postgres_kubeconfig: "{{ slipway.kubeconfig }}"
     postgres_namespace: "{{ slipway.namespaces.postgres }}"

@@ -4,7 +4,8 @@
     environment: "{{ slipway.name or inventory_dir | basename }}"
     settings: "{{ slipway.run.versions | combine(slipway.run.missing) }}"
     checks: "{{ slipway.run.mistakes + [__slipway_reports, __own_cluster, __emergency] }}"
-    inventory: "{{ __slipway_score is not defined }}" # once in a run
+    inventory: "{{ __slipway_score is not defined or __promotion_allowed is defined }}" # once in a run, and again when it gets more roles
+    roles: "{{ slipway.run.validates }}"
     files: "{{ slipway.run.machine.files }}"
     root: "{{ slipway.run.machine.root }}"
     programs: "{{ slipway.run.machine.programs }}"

@@ -20,7 +20,8 @@
     certificates: "{{ slipway.certificates }}"
 
 - name: Ensure the registry
-  ansible.builtin.import_tasks: registry.yml
+  ansible.builtin.include_tasks: registry.yml
+  when: not slipway.guest_of
 
 - name: Ensure the cluster and its services
   ansible.builtin.import_tasks: provision.yml

@@ -3,9 +3,11 @@
 - name: Set the name of the RDS instance as a fact
   ansible.builtin.set_fact:
     postgres_name: "{{ slipway.rds_name }}"
+  tags: postgres
 
 - name: Check that a name from the inventory leaves no data behind
   when: slipway.rds_names | length > 1 and postgres_snapshot | default('') | length == 0
+  tags: postgres
   block:
     - name: List the RDS instances
       amazon.aws.rds_instance_info:

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the Redis instances
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.redis
-    apply: {tags: redis, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     redis_kubeconfig: "{{ slipway.kubeconfig }}"
     redis_namespace: "{{ slipway.namespaces.redis }}"

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the registry
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.registry
-    apply: {tags: registry}
+    public: false
+    rolespec_validate: false
   vars:
     registry_name: "slipway-{{ slipway.local_name }}-registry"
     registry_network: "slipway-{{ slipway.local_name }}"
@@ -10,5 +11,4 @@
     registry_tls: "{{ slipway.tls.registry }}"
     registry_repositories: "{{ slipway.repositories }}"
     registry_tags: "{{ slipway.registry_tags }}"
-  when: not slipway.guest_of
   tags: registry

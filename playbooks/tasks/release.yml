@@ -4,9 +4,10 @@
   tags: release
   block:
     - name: Release the services
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: slipway.platform.release
-        apply: {tags: release}
+        public: false
+        rolespec_validate: false
       vars:
         release_kubeconfig: "{{ slipway.kubeconfig }}"
         release_environment: "{{ slipway_environment }}"
@@ -47,28 +48,28 @@
           the manifests of that') if release_tree and secrets_result.provider | default('') == 'aws' else []) }}
       tags: release
   always:
-    - name: Remove the images of a failed release from those that the cluster admits
-      ansible.builtin.import_tasks: admission.yml
-      when: __release | default({}) is failed
+    - name: Tell the cluster and the registry what runs
+      ansible.builtin.include_tasks: "{{ __slipway_released }}"
+      loop: "{{ __steps | slipway.platform.steps }}"
+      loop_control: {loop_var: __slipway_released}
+      vars:
+        __steps:
+          - admission.yml: "{{ __release | default({}) is failed }}"
+          # A cluster that pulls its state runs the release later, so verify.yml does this.
+          - follow.yml: >-
+              {{ __tree | default(slipway.tree) | length == 0
+                 and (__promotion_signer | default(promotion_signer | default({})) | length > 0 or promotion_moving_tags is defined
+                      or __release_leaving | default({}) is changed) }}
 
-    # A cluster that pulls its state runs the release later, so verify.yml does this.
-    - name: Tell the registry what runs
-      ansible.builtin.import_tasks: follow.yml
-      when:
-        - __tree | default(slipway.tree) | length == 0
-        - >-
-          __promotion_signer | default(promotion_signer | default({})) | length > 0 or promotion_moving_tags is defined
-          or __release_leaving | default({}) is changed
-
-- name: Check the autoscalers
-  ansible.builtin.import_tasks: autoscalers.yml
-  tags: release
-
-- name: End the run if the rollout continues later
+- name: Check the autoscalers, and end the run if the rollout continues later
   ansible.builtin.include_tasks:
-    file: waits.yml
+    file: "{{ __slipway_released }}"
     apply: {tags: release}
+  loop: "{{ __steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __slipway_released}
   vars:
-    __waits: "{{ release_result.rollout }}"
-  when: (release_result | default({})).rollout | default({}) | length > 0
+    __steps:
+      - autoscalers.yml
+      - waits.yml: "{{ __waits | length > 0 }}"
+    __waits: "{{ (release_result | default({})).rollout | default({}) }}"
   tags: release

@@ -31,10 +31,12 @@
 # Only providers with certificates of the local CA: AWS and the operators of existing registries renew their own.
 - name: Ensure the registry
   ansible.builtin.include_tasks: registry.yml
-  when: registry_provider == 'local'
+  when: registry_provider == 'local' and not slipway.guest_of
 
 - name: Ensure the gateway
-  ansible.builtin.include_tasks: ingress.yml
+  ansible.builtin.include_tasks: "{{ __slipway_role }}"
+  loop: "{{ slipway.steps.ingress }}"
+  loop_control: {loop_var: __slipway_role}
   vars:
     ingress_certificate_renew: "{{ __certificates_renew }}"
   when: ingress_provider == 'local'

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the object storages
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.s3
-    apply: {tags: s3, module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}}
+    public: false
+  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
   vars:
     s3_kubeconfig: "{{ slipway.kubeconfig }}"
     s3_namespace: "{{ slipway.namespaces.s3 }}"

@@ -1,8 +1,9 @@
 ---
 - name: Ensure the secrets
-  ansible.builtin.include_role:
+  ansible.builtin.import_role:
     name: slipway.platform.secrets
-    apply: {tags: secrets}
+    public: false
+    rolespec_validate: false
   vars:
     secrets_kubeconfig: "{{ slipway.kubeconfig }}"
     secrets_store_namespace: "{{ slipway.namespaces.store }}"

@@ -17,14 +17,12 @@
   changed_when: __slipway_unused.objects | default([]) | length > 0 and not __unused_dry | default(false)
   failed_when: __slipway_unused is failed and __unused_delete is defined
 
-# The list is only advice, so it never fails a release or hides the status.
-- name: Say that unused data is unknown
-  ansible.builtin.debug:
-    msg: "unused databases and volumes are unknown: {{ __slipway_unused.msg }}"
-  when: __slipway_unused.unused is not defined
-
-- name: Name the old data that restores and clones have kept
-  slipway.platform.backup_copy:
-    site: "{{ lookup('slipway.platform.site') }}"
-  failed_when: false
-  when: __slipway_unused.unused is defined and __unused_delete is not defined and (slipway.backups | length > 0 or slipway_clone is defined)
+- name: Complete the list
+  ansible.builtin.include_tasks: "{{ __slipway_unused_step }}"
+  loop: "{{ __steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __slipway_unused_step}
+  vars:
+    __steps:
+      - unused_unknown.yml: "{{ __slipway_unused.unused is not defined }}"
+      - unused_copies.yml: >-
+          {{ __slipway_unused.unused is defined and __unused_delete is not defined and (slipway.backups | length > 0 or slipway_clone is defined) }}

@@ -1,5 +1,4 @@
 ---
-# Without the option, the role removes the objects of an earlier run.
 - name: Ensure the location and the schedules of Velero
   ansible.builtin.include_role:
     name: slipway.platform.backup
@@ -10,5 +9,4 @@
     backup_settings: "{{ slipway.backups }}"
     backup_chart_namespaces: "{{ slipway.velero.namespaces }}"
     backup_velero_required: "{{ slipway_stage != 'rebuild' }}" # the services must come back without it
-  when: slipway.velero.wanted or (backup_result | default({})).velero | default({}) | length > 0
   tags: backup

@@ -54,7 +54,13 @@ class CallbackModule(CallbackBase):
         self._read_templates = self._read_templates or _templates.keep(_artifacts.cache_dir(), writes=not context.CLIARGS.get("check"))
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # OpenSSL loads its algorithms at their first use
         # Getting one of Ansible's loads all that belong to it or lie beside the playbook. For one of Jinja's, Ansible searches further.
-        for loader, name in ((filter_loader, "default"), (filter_loader, "length"), (test_loader, "defined"), (test_loader, "string")):
+        for loader, name in (
+            (filter_loader, "default"),
+            (filter_loader, "length"),
+            (filter_loader, "slipway.platform.steps"),
+            (test_loader, "defined"),
+            (test_loader, "string"),
+        ):
             loader.get(name)
         for name in _LOOKUPS:
             lookup_loader.get(name, class_only=True)

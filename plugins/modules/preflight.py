@@ -43,6 +43,14 @@ options:
     type: bool
     default: false
     version_added: 0.1.0
+  roles:
+    description:
+      - Roles of this collection whose inputs to validate, with O(inventory). A value that Ansible's validation of the role would refuse is a finding.
+      - A value that needs the result of a role can't be validated this early.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
   files:
     description: Files that must be readable, by the name of the setting that contains the path. Empty paths are ignored.
     type: dict

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._inventory import
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Judge, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.values import UNKNOWN
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
-from ansible_collections.slipway.platform.plugins.plugin_utils import _numbers, _shown
+from ansible_collections.slipway.platform.plugins.plugin_utils import _inputs, _numbers, _shown
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import evaluated
 
 _COLLECTION = Path(__file__).parents[2]
@@ -34,11 +34,11 @@ def judge(arguments: dict[str, Any], variables: Mapping[str, Any], loader: DataL
     misread = list(_numbers.among(settings)) if arguments.get("inventory") else []
     if misread and isinstance(settings, dict):
         arguments["settings"] = {name: str(value) for name, value in settings.items()}
-    return lambda others: verdict(variables, load_extra_vars(loader), templar, [*misread, *others])
+    return lambda others: verdict(variables, load_extra_vars(loader), templar, [*misread, *others], arguments.get("roles") or ())
 
 
-def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Templar, others: Sequence[str] = ()) -> Verdict:
-    """Check the variables of a task. ``typed``: those of ``-e``. ``others``: the mistakes that other checks found."""
+def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Templar, others: Sequence[str] = (), roles: Sequence[str] = ()) -> Verdict:
+    """Check the variables of a task. ``typed``: those of ``-e``. ``others``: the mistakes that other checks found. ``roles``: those to validate."""
     own = tuple(f"{folder}/{part}/" for folder in (_COLLECTION, _COLLECTION.resolve()) for part in ("roles", "playbooks"))
     folder = Path(variables["inventory_dir"]) if variables.get("inventory_dir") else None
     sources, member_of = files.Files(Path.cwd()), ["all", *variables.get("group_names", ())]
@@ -51,7 +51,9 @@ def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Tem
     given = {name: reader.variable(name, origin, name in typed) for name, origin in origins.items() if origin and not origin.file.startswith(own)}
     settings = Settings.read(lambda name: evaluated(templar, variables, name) if name in providers.CHOICES else None)
     inventory = check.Inventory(given, reader.value, settings, folder, list(variables.get("groups", ())), member_of)
-    return check.check(inventory, Catalogue.of(_COLLECTION), sources, others)
+    catalogue, named = Catalogue.of(_COLLECTION), {re.split(r"\W", text, maxsplit=1)[0] for text in others}
+    refused = _inputs.refused({name: each for name, each in given.items() if name not in named}, reader.whole, catalogue, roles)
+    return check.check(inventory, catalogue, sources, [*others, *refused])
 
 
 def _origin(name: str, value: Any, typed: bool) -> files.Origin | None:
@@ -84,6 +86,13 @@ class _Reader:
         except AnsibleUndefinedVariable as error:
             found = _UNDEFINED.search(str(error))
             return check.Undefined(found[1]) if found else UNKNOWN
+
+    def whole(self, name: str) -> Any:
+        """Return the value as its role gets it, with its secrets."""
+        try:
+            return self.templar.template(self.variables[name])
+        except AnsibleError:
+            return _inputs.LATER
 
     def _known(self, value: Any, key: str, name: str) -> Any:
         if isinstance(value, dict):

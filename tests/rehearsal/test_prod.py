@@ -25,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._sign.public impo
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import advisories
+from support.steps import POSSIBLE
 from support.tree import CHECKOUT, load_yaml
 
 from simulator.record import Call, writes
@@ -40,79 +41,68 @@ STANDBY = "eu-west-1"
 MOVED = ("--extra-vars", json.dumps({"aws_region": STANDBY, "eks_zones": [STANDBY + letter for letter in "abc"]}))
 BESIDE = ("--extra-vars", json.dumps({**SECRET, "eks_endpoint_public_cidrs": [f"{OUTSIDE}/32"]}))
 
-# Tasks that prod skips. All other tasks of its playbook run.
+# Tasks and steps that prod skips, by the reason. All others of its playbook run.
 NOT_WANTED = {
-    "Start building the node image in the background": "cluster_provider is eks",
-    "Ensure the kind cluster": "cluster_provider is eks",
-    "Ensure that the programs of the roles may have their own user IDs": "the cluster is not OpenShift",
-    "Warn of rules that nothing evaluates": "observability_profile is minimal",
-    "Read the results that another run has changed": "no other run changes the environment",
-    "Stop if the run began with outdated results": "no other run changes the environment",
-    "Take the Lease of a cluster that did not answer before": "the run has taken it",
-    "Read the records, which tell what a cluster that pulls its state should run": "the cluster pulls nothing",
-    "Check that every secret has a value": "all secrets are generated",
-    "Stop if a secret has no value": "all secrets are generated",
-    "Show the promoted services, which are not built": "nothing was promoted",
-    "Check the bypass for the checkout before anything is provisioned": "nothing was promoted",
-    "Remove the oldest tags of commits from images that near ECR's limit": "no tag is given",
-    "Build images while a new cluster starts": "cluster_provider is eks",
-    "Add observability after a first release": "cluster_provider is eks",
-    "Remove what no revision needs any more": "there is no earlier revision",
-    "Choose the saved release, and bring back its files": "this is no rebuild",
-    "Bring back the secrets and records": "this is no rebuild",
-    "Bring back the data": "this is no rebuild",
-    "Note the absent data": "no data is absent",
-    "Ensure the image with restic": "one of the three tasks with this name builds it, after the release",
-    "Ensure that the cluster admits only the helpers and the kept releases": "the release has not failed, and the first stage has no cluster",
-    "Ensure the secrets, records and images are saved": "the same task follows the release",
-    "List the RDS instances": "the instance has its default name",
-    "Check that the named instance exists if the default one does": "the instance has its default name",
-    "Set the namespace that may read the metrics": "CloudWatch reads none",
-    "Wake the environment first": "prod does not sleep",
-    "Check that the cluster can take metrics and logs": "CloudWatch takes them",
-    "Check that the team's stack can be used": "observability_provider is aws",
-    "slipway.platform.observability : Remove the programs that an earlier provider or namespace left": "the provider stays",
-    "slipway.platform.observability : Remove the parts on AWS that an earlier provider left": "the provider stays",
-    "Say that unused data is unknown": "it is known",
-    "Ensure the charts": "slipway_charts is empty",
-    "Add the given tag to the images of the services": "no tag is given",
-    "slipway.platform.secrets : Download the External Secrets definitions": "the machine's cache has them",
-    "slipway.platform.ingress : Build the proxy that asks people to log in": "no service asks for a login",
-    "slipway.platform.image : Import the images that services name by tag": "the sample services build theirs",
-    "slipway.platform.image : Sign the images": "no key that signs is named",
-    "slipway.platform.release : Attach the deployment statement": "no key that signs is named",
-    "End the run if the rollout continues later": "no service is rolled out step by step",
-    "slipway.platform.eks : Ensure the file system for shared volumes": "no service shares one",
-    "slipway.platform.eks : Apply the storage class of shared volumes": "no service shares one",
-    "slipway.platform.eks : Check the node groups": "nodes are Auto Mode's",
-    "slipway.platform.eks : Ensure the node groups": "nodes are Auto Mode's",
-    "slipway.platform.eks : Upgrade the node groups to the cluster's version": "nodes are Auto Mode's",
-    "slipway.platform.backup : Ensure the image with restic": "the playbook has built it",
-    "slipway.platform.secrets : Ensure that no stored value stays on this machine": "no value waits there",
-    "Read the names that only score.yaml has": "the inventory names every service",
-    # tests/neighbours runs these.
-    "Check the team's gateway": "the gateway is Slipway's",
-    "Ensure that Flux pulls the tree": "the cluster pulls nothing",
-    "Ensure the location and the schedules of Velero": "prod has no Velero",
-    **dict.fromkeys(
-        (
-            "Ensure Istio before the gateway joins the mesh",
-            "Find out whether the gateway must stay in the mesh",
-            "Find out whether the reader of metrics must stay in the mesh",
-        ),
-        "prod has no mesh",
-    ),
-    **dict.fromkeys(
-        (
-            "Save the owner of the DNS records",
-            "Wait for the DNS records of the services",
-            "slipway.platform.ingress : Ensure the records and the permissions of external-dns",
-            "slipway.platform.ingress : Find the external-dns for the environment",
-            "slipway.platform.ingress : Remove the marks of the earlier external-dns",
-            "slipway.platform.ingress : Remove the permissions of the earlier external-dns",
-        ),
-        "Slipway writes the records",
-    ),
+    "cluster_provider is eks": ["node_image.yml", "prefetch.yml", "kind.yml", "answering.yml", "observability_facts.yml"],
+    "the cluster is not OpenShift": ["openshift.yml"],
+    "observability_profile is minimal": ["unread_rules.yml"],
+    "no other run changes the environment": ["Catch up with other runs", "returned.yml", "outdated.yml"],
+    "the first stage has checked all, and the run has the Lease": ["Begin the run, or go on with it"],
+    "the cluster pulls nothing": ["Read the records, which tell the way back, and what a cluster that pulls its state should run"],
+    "all secrets are generated": ["secret_values.yml", "slipway.platform.secrets : waiting.yml"],
+    "nothing was promoted": ["kept_images.yml", "bypassed.yml"],
+    "no tag is given": ["tagged.yml"],
+    "there is no earlier revision": ["Remove what no revision needs any more"],
+    "this is no rebuild": ["rebuild/plan.yml", "rebuild/records.yml", "rebuild/data.yml"],
+    "the release has not failed, and the first stage has no cluster": [
+        "Ensure that the cluster admits only the helpers and the kept releases",
+        "admission.yml",
+    ],
+    "the same task follows the release": ["Ensure the secrets, records and images are saved"],
+    "the instance has its default name": ["List the RDS instances", "Check that the named instance exists if the default one does"],
+    "CloudWatch takes metrics and logs": [
+        "scrapers.yml",
+        "observability_cluster.yml",
+        "observability_stack.yml",
+        "slipway.platform.observability : unserved.yml",
+    ],
+    "prod does not sleep": ["waking.yml"],
+    "prod has no guests": ["unreachable.yml"],
+    "the provider stays": ["slipway.platform.observability : earlier.yml", "slipway.platform.observability : aws/absent.yml"],
+    "unused data is known": ["unused_unknown.yml"],
+    "slipway_charts is empty": ["charts.yml"],
+    "no service asks for such a server": ["amqp.yml", "mysql.yml", "s3.yml"],
+    "the inputs are complete": [f"slipway.platform.{role} : refuse.yml" for role in ("registry", "ingress", "postgres")],
+    "the gateway is a load balancer, and stays": [f"slipway.platform.ingress : {name}.yml" for name in ("definitions", "acme", "absent", "dns/absent")],
+    "the machine's cache has them": ["slipway.platform.secrets : Download the External Secrets definitions"],
+    "no service asks for a login": ["slipway.platform.ingress : login.yml"],
+    "the sample services build their images": ["slipway.platform.image : import.yml"],
+    "no key that signs is named": [
+        "slipway.platform.image : sign.yml",
+        "slipway.platform.release : deployed.yml",
+        "Tell the cluster and the registry what runs",
+        "follow.yml",
+    ],
+    "no service is rolled out step by step": ["waits.yml"],
+    "no service shares a volume": [
+        "slipway.platform.eks : Ensure the file system for shared volumes",
+        "slipway.platform.eks : Apply the storage class of shared volumes",
+    ],
+    "nodes are Auto Mode's": [
+        "slipway.platform.eks : Check the node groups",
+        "slipway.platform.eks : Ensure the node groups",
+        "slipway.platform.eks : Upgrade the node groups to the cluster's version",
+    ],
+    "the playbook has built the image with restic": ["slipway.platform.backup : image.yml"],
+    "tests/neighbours runs these": ["gateway.yml", "flux.yml", "velero.yml", "mesh_first.yml", "mesh_needed.yml"],
+    "Slipway writes the records; tests/neighbours has external-dns": [
+        "dns_owner.yml",
+        "published.yml",
+        "slipway.platform.ingress : Ensure the records and the permissions of external-dns",
+        "slipway.platform.ingress : Find the external-dns for the environment",
+        "slipway.platform.ingress : Remove the marks of the earlier external-dns",
+        "slipway.platform.ingress : Remove the permissions of the earlier external-dns",
+    ],
 }
 
 # A run that finds everything asks nothing twice, but for these: each is what several modules begin with.
@@ -211,7 +201,8 @@ def test_check_mode_writes_nothing(prod: Rehearsal) -> None:
 def test_production_is_made(prod: Rehearsal) -> None:
     ran, asked = rehearsed(prod.play)
     skipped = {str(each["name"]) for each in ran.tasks if each["status"] == "skipped"} - {"Set the results as facts"}  # there are none yet
-    assert skipped <= NOT_WANTED.keys(), f"these tasks of prod were not rehearsed: {sorted(skipped - NOT_WANTED.keys())}"
+    skipped |= {f"{name}.yml" for names in POSSIBLE.values() for name in names} - {str(each["name"]) for each in ran.tasks}
+    assert sorted(skipped.difference(*NOT_WANTED.values())) == [], "these tasks of prod were not rehearsed"
     assert {"eks Cluster slipway-prod", "rds DBInstance slipway-prod", "ecr Repository hello"} <= writes(asked.calls).keys()
 
 

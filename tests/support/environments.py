@@ -35,7 +35,7 @@ class Environment:
 
     def inputs(self, role: str) -> dict[str, Any]:
         """All that the role gets: of the inventory what has its prefix, and what playbooks/tasks says over it."""
-        [task] = [each for each in load_yaml(PLAYBOOKS / f"tasks/{role}.yml") if "ansible.builtin.include_role" in each]
+        [task] = [each for each in load_yaml(PLAYBOOKS / f"tasks/{role}.yml") if each.keys() & {"ansible.builtin.include_role", "ansible.builtin.import_role"}]
         own = {name: value for name, value in self._variables.items() if name.startswith(f"{role}_")}
         return {name: self._template(value) for name, value in (own | trusted(task["vars"])).items()}
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -27,23 +27,23 @@ from support.tree import CHECKOUT
 CATALOGUE = Catalogue.of(CHECKOUT)
 
 
-def of_folder(folder: Path, typed: Mapping[str, Any] | None = None) -> Verdict:
-    """``typed``: the variables of -e."""
+def of_folder(folder: Path, typed: Mapping[str, Any] | None = None, roles: Sequence[str] = ()) -> Verdict:
+    """``typed``: the variables of -e. ``roles``: those whose inputs to validate."""
     loader = DataLoader()
     inventory = InventoryManager(loader=loader, sources=[str(folder / "hosts.yml")])
     variables = VariableManager(loader=loader, inventory=inventory).get_vars(host=inventory.get_host("localhost"), include_hostvars=False)
     variables |= typed or {}
-    return _inventory.verdict(variables, typed or {}, Templar(loader, variables=variables))
+    return _inventory.verdict(variables, typed or {}, Templar(loader, variables=variables), roles=roles)
 
 
-def of_text(folder: Path, text: str, whole: bool = False) -> Verdict:
+def of_text(folder: Path, text: str, whole: bool = False, roles: Sequence[str] = ()) -> Verdict:
     """Check a single file of variables, all.yml. ``whole``: with the rules about the environment as a whole."""
     file, loader = folder / "all.yml", DataLoader()
     file.write_bytes(text.encode())
     variables = loader.load_from_file(str(file), trusted_as_template=True)
     templar = Templar(loader, variables=variables)
     others = checks.mistakes(Settings.read(lambda name: evaluated(templar, variables, name))) if whole else []
-    found = _inventory.verdict(variables, {}, templar, others)
+    found = _inventory.verdict(variables, {}, templar, others, roles)
     return Verdict(*([line.removeprefix(f"{folder}/") for line in lines] for lines in (found.mistakes, found.warnings)))
 
 

@@ -92,12 +92,12 @@ def documentation(name: str) -> dict[str, Any]:
 
 
 def tasks_of(path: Path) -> Iterator[dict[str, Any]]:
-    """Every task of a file, those in blocks too."""
+    """Every task of a file, those in plays and blocks too."""
 
     def walk(items: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
         for item in items:
             yield item
-            for part in ("block", "rescue", "always"):
+            for part in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
                 yield from walk(item.get(part) or [])
 
     yield from walk(load_yaml(path) or [])

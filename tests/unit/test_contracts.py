@@ -14,11 +14,12 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._aws.options import CONNECTION
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import OWN_REPOSITORIES
 from ansible_collections.slipway.platform.plugins.module_utils._oci.access import OPTIONS
-from ansible_collections.slipway.platform.plugins.module_utils._servers.types import SERVERS
 from support.rules import for_all
+from support.steps import brought_in
 from support.tree import CHECKOUT, documentation, load_yaml, module_names, plugin, role_names, tasks_of
 
 ROLES = CHECKOUT / "roles"
+SHARED_TAGS = (["ingress", "observability"],)  # the gateway creates the namespace of the pages, so that check comes before either role
 TYPES: dict[str, tuple[type, ...]] = {
     "bool": (bool,),
     "dict": (dict,),
@@ -188,9 +189,10 @@ def test_no_scenario_relies_on_the_step_prepare() -> None:
 
 def test_the_default_scenario_runs_and_verifies_every_role() -> None:
     (play,) = load_yaml(CHECKOUT / "molecule/default/converge.yml")
-    assert sorted(play["tasks"][-1]["loop"]) == sorted(role_names()), "molecule/default/converge.yml must list every role"
+    quick = set(role_names()) - {"s3"}  # its server takes minutes to compile, so only its own suite runs it
+    assert sorted(play["tasks"][-1]["loop"]) == sorted(quick), "molecule/default/converge.yml must list every role"
     imported = [play["ansible.builtin.import_playbook"] for play in load_yaml(CHECKOUT / "molecule/default/verify.yml")]
-    assert sorted(imported) == sorted(f"../{role}/verify.yml" for role in role_names()), "molecule/default/verify.yml must import that of every role"
+    assert sorted(imported) == sorted(f"../{role}/verify.yml" for role in quick), "molecule/default/verify.yml must import that of every role"
 
 
 def quick_steps(steps: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
@@ -223,34 +225,32 @@ def role_tasks() -> Iterator[tuple[str, dict[str, Any], str]]:
             if not isinstance(play, dict):
                 continue
             for part in ("pre_tasks", "tasks", "post_tasks"):
-                for task in with_imported(play.get(part, [])):
+                for task in with_imported(play.get(part, []), path):
                     for key in ("ansible.builtin.import_role", "ansible.builtin.include_role"):
                         if key in task:
                             yield f"playbooks/{path.name}", task, key
 
 
-def with_imported(tasks: list[dict[str, Any]], folder: Path = CHECKOUT / "playbooks") -> Iterator[dict[str, Any]]:
+def with_imported(tasks: list[dict[str, Any]], path: Path) -> Iterator[dict[str, Any]]:
     """The tasks, and those of the files that they bring in, with the variables that are given there."""
     for task in tasks:
         yield task
-        given = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks")
-        if given:
-            file = given if isinstance(given, str) else given["file"]
-            for inner in with_imported(load_yaml(folder / file), (folder / file).parent) if "{{" not in file else ():
+        for file in brought_in(path, task):
+            for inner in with_imported(load_yaml(file), file):
                 yield {**inner, "vars": {**task.get("vars", {}), **inner.get("vars", {})}}
 
 
 @for_all(list(role_tasks()))
 def test_playbooks_give_a_role_its_tag_and_its_inputs(where: str, task: dict[str, Any], key: str) -> None:
     role = str(task[key]["name"]).removeprefix("slipway.platform.")
-    reached = key.endswith("import_role") or task[key].get("apply", {}).get("tags") == role
+    reached = key.endswith("import_role") or task[key].get("apply", {}).get("tags") in (role, *SHARED_TAGS)
     assert reached, f"{where}, role {role}: import it, or include it with apply: {{tags: {role}}}, so that --tags {role} reaches the tasks inside"
     tags = task.get("tags", [])
     stages = {f"playbooks/{stage['ansible.builtin.import_playbook']}" for stage in load_yaml(CHECKOUT / "playbooks/site.yml")}
-    assert where not in stages or tags in (role, [role]), f"{where}, role {role}: its only tag is {role}, and here is {tags}"
+    assert where not in stages or tags in (role, [role], *SHARED_TAGS), f"{where}, role {role}: its only tag is {role}, and here is {tags}"
     if role in role_names():
         options = inputs(role)
-        given = {name for name in task.get("vars", {}) if not name.startswith("__slipway_")}  # those are the playbooks' own
+        given = {name for name in task.get("vars", {}) if not name.startswith("__")}  # those are the playbooks' own
         assert given <= set(options), f"{where} gives role {role} {', '.join(sorted(given - set(options)))}, which it does not take"
 
 
@@ -259,12 +259,9 @@ def modules_reached(path: Path, tasks: Iterable[dict[str, Any]]) -> set[str]:
     found: set[str] = set()
     for task in tasks:
         found |= {key.removeprefix("slipway.platform.") for key in task if key.startswith("slipway.platform.")}
+        for file in brought_in(path, task):
+            found |= modules_reached(file, tasks_of(file))
         for kind in ("include", "import"):
-            if given := task.get(f"ansible.builtin.{kind}_tasks"):
-                name = given if isinstance(given, str) else given["file"]
-                looped = {"{{ __slipway_type }}.yml": SERVERS, "{{ __slipway_keeper }}.yml": ("ingress", "postgres", *SERVERS, "secrets", "charts")}
-                for file in [path.parent / f"{each}.yml" for each in looped[name]] if name in looped else [path.parent / name]:
-                    found |= modules_reached(file, tasks_of(file))
             if role := task.get(f"ansible.builtin.{kind}_role"):
                 files = (ROLES / role["name"].removeprefix("slipway.platform.") / "tasks").rglob("*.yml")
                 found |= {key.removeprefix("slipway.platform.") for file in files for inner in tasks_of(file) for key in inner}
@@ -276,7 +273,7 @@ def test_a_play_says_how_aws_is_reached_if_it_reaches_aws(path: Path) -> None:
     group = set(members("aws"))
     for play in load_yaml(path):
         if "hosts" in play:
-            tasks = [task for part in ("pre_tasks", "tasks", "post_tasks") for task in play.get(part, [])]
+            tasks = [inner for part in ("pre_tasks", "tasks", "post_tasks") for task in play.get(part, []) for inner in (task, *task.get("block", ()))]
             reached = modules_reached(path, tasks) & group
             says = "group/slipway.platform.aws" in play.get("module_defaults", {})
             assert says == bool(reached), f"{path.name} reaches AWS by {sorted(reached)}: its region and profile are in module_defaults then, and else not"

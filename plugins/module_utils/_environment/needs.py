@@ -36,6 +36,16 @@ Nothing needs the roles of ``SERVERS``, because each runs only if a service asks
 _OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "release"}, "deploy": set(TAKES) - {"release", "backup"}}
 """The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
 
+_BESIDES = {
+    "authority": ("registry", "kind", "ingress", "postgres", "secrets", "release"),
+    "certificates": ("registry", "ingress", "postgres"),
+    "guests": ("ingress",),
+    "promote": ("release",),
+    "render": ("release",),
+    "secret": ("secrets",),
+}
+"""The roles of playbooks other than site.yml, by their stage."""
+
 _ON_NODES = ("certificates", "authority")
 _WRITE_TREES = ("deploy", "promote")
 _BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVERS}
@@ -68,6 +78,23 @@ class Run:
             return []
         left_out = {*self.skipped, *_OTHERS.get(self.stage, ())}
         return [role for role in TAKES if ("all" in self.tags or role in self.tags) and role not in left_out]
+
+    @property
+    def tagged(self) -> list[str]:
+        """The roles that the tags select, in whichever playbook and stage."""
+        return replace(self, needs=None, stage="build").roles
+
+    def validates(self, environment: Environment) -> list[str]:
+        """Return the roles whose inputs ``preflight`` validates: those that this run may reach. The others that it reaches validate their own."""
+        settings = environment.settings
+        used = {
+            **dict.fromkeys(("image", "ingress", "postgres", "secrets", "release"), True),
+            "registry": not settings.slipway_guest_of,
+            "kind": settings.runs_cluster,
+            "observability": settings.profile != "off",
+            "backup": bool(settings.slipway_backups),
+        }
+        return [role for role in (*self.roles, *_BESIDES.get(self.stage, ())) if used.get(role)]
 
     @property
     def builds(self) -> bool:
@@ -103,7 +130,7 @@ class Run:
 
     def keeping(self, results: Results, in_mesh: Sequence[str] = ()) -> list[str]:
         """Return the roles, among those that the tags select, that keep something only for a release. ``in_mesh``: those that keep their pods there."""
-        return [role for role in replace(self, needs=None, stage="build").roles if results.of(role).get("kept") or role in in_mesh]
+        return [role for role in self.tagged if results.of(role).get("kept") or role in in_mesh]
 
     def absent(self, settings: Settings, results: Results) -> list[str]:
         """Return the needed results that neither an earlier run stored nor this run creates."""

@@ -28,6 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment impo
     secrets,
     sleep,
     stack,
+    steps,
     velero,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.closing import Command
@@ -40,7 +41,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._servers.types im
 
 def view(environment: Environment, run: Run, environ: Mapping[str, str], command: Command, door: str = "") -> dict[str, Any]:
     """Return plain data for templates. ``run``: the options of ``preflight``. Values from a role's result are empty until the role has run."""
-    settings = environment.settings
+    settings, saves_files = environment.settings, _saves_files(environment)
     return {
         "name": environment.name,
         "providers": settings.providers,
@@ -60,7 +61,8 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
         "sleep": sleep.view(environment),
         "standby_region": settings.standby_region,
-        "saves_files": _saves_files(environment),
+        "saves_files": saves_files,
+        "steps": steps.view(environment, run, saves_files),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -105,6 +107,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     return {
         "roles": list(TAKES),
         "selected": run.roles,
+        "validates": run.validates(environment),
         "builds": run.builds,
         "uses_cluster": run.uses_cluster,
         "needs_lease": run.needs_lease(settings),

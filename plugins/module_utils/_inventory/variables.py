@@ -145,25 +145,30 @@ _READ_AND_SET = (
 
 @dataclass(frozen=True)
 class Catalogue:
-    """``options``: by variable. ``roles``: the role of each input. ``derived``: inputs that the playbooks set, whatever the inventory says."""
+    """``options``: by variable. ``roles``: the role of each input. ``derived``: inputs that the playbooks set, whatever the inventory says.
+
+    ``inputs``: the options as the roles declare them.
+    """
 
     options: Mapping[str, Option]
     roles: Mapping[str, str]
     derived: frozenset[str]
+    inputs: Mapping[str, Option]
 
     @classmethod
     @cache
     def of(cls, collection: Path) -> Catalogue:
         inputs = {meta.parent.name: role_inputs(meta.parent) for meta in sorted(collection.glob("roles/*/meta"))}
         roles = {name: role for role, options in inputs.items() for name in options}
-        options = {name: option | _INNER.get(name, {}) for each in inputs.values() for name, option in each.items()}
+        declared = {name: option for each in inputs.values() for name, option in each.items()}
+        options = {name: option | _INNER.get(name, {}) for name, option in declared.items()}
         defaults = Settings()
         for name in SETTINGS:
             default = getattr(defaults, name)
             options.setdefault(name, {"type": _TYPES[type(default)], **({"default": default} if default else {})})
         options |= {name: {**options.get(name, {}), "description": text, **option} for name, (text, option) in _OF_PLAYBOOKS.items()}
-        given = {name for file in ("build", "deploy", *(f"tasks/{role}" for role in inputs)) for name in _set_in(collection / f"playbooks/{file}.yml")}
-        return cls(options, roles, frozenset(given.intersection(roles) - {*SETTINGS, *_READ_AND_SET}))
+        given = {name for role in inputs for name in _set_in(collection / f"playbooks/tasks/{role}.yml")}
+        return cls(options, roles, frozenset(given.intersection(roles) - {*SETTINGS, *_READ_AND_SET}), declared)
 
     @property
     def names(self) -> list[str]:
@@ -191,9 +196,7 @@ def _imported(name: str) -> Any:
     return found[key] if key else found
 
 
-def _set_in(playbook: Path) -> Iterator[str]:
+def _set_in(file: Path) -> Iterator[str]:
     """Yield the variables that the tasks of a file set."""
-    entries = _yaml.read_one(read_text(playbook, MANIFESTS), str(playbook), MANIFESTS) if playbook.exists() else ()
-    for entry in entries:
-        for task in entry.get("tasks", [entry]):
-            yield from task.get("vars", {})
+    for task in _yaml.read_one(read_text(file, MANIFESTS), str(file), MANIFESTS):
+        yield from task.get("vars", {})

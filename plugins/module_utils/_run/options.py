@@ -16,6 +16,7 @@ PREFLIGHT: dict[str, Any] = {
     "settings": {"type": "dict", "default": {}},
     "checks": {"type": "list", "elements": "dict", "default": [], "options": _CHECK},
     "inventory": {"type": "bool", "default": False},
+    "roles": {"type": "list", "elements": "str", "default": []},
     "files": {"type": "dict", "default": {}},
     "root": {"type": "bool", "default": False},
     "programs": {"type": "dict", "default": {}},

@@ -31,6 +31,7 @@ class Summarized:
 
 
 def preflight(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started, judge: Judge = Verdict) -> checks.Result:
+    del params["roles"]  # for the judge
     lock, directory, aws = params.pop("lock"), params.pop("directory"), params.pop("aws")
     ports = {int(port): str(setting) for port, setting in params.pop("ports").items()}
     disk = {str(path): float(size) for path, size in params.pop("disk").items()}

@@ -14,8 +14,3 @@
     bases: "{{ image_bases or __image_made_references }}"
     registry: "{{ __image_registry }}"
   register: __image_built
-
-- name: Sign the images
-  ansible.builtin.include_tasks: sign.yml
-  # In check mode, images that are still to be built cannot be signed.
-  when: image_signer | length > 0 and not (ansible_check_mode and __image_built.changed)

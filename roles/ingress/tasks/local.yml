@@ -1,27 +1,6 @@
 ---
-- name: Check the settings of the local gateway
-  ansible.builtin.assert:
-    that: ingress_tls_dir | length > 0 and ['host', 'auth_file', 'pull_secret_file'] | difference(ingress_registry.keys()) | length == 0
-    fail_msg: >-
-      ingress_provider is local: set ingress_tls_dir to the folder of the local CA, and ingress_registry to host, auth_file and pull_secret_file, as the
-      role registry returns them
-    quiet: true
-
-- name: Check the image of the gateway
-  ansible.builtin.assert:
-    that: ingress_image is regex('[^\s@]+@sha256:[0-9a-f]{64}', match_type='fullmatch')
-    fail_msg: "ingress_image: name the image by its digest, such as docker.io/library/traefik:v3.7.15@sha256:<64 digits>"
-    quiet: true
-  when: ingress_image | length > 0
-
 - name: Download Traefik
   ansible.builtin.import_tasks: traefik.yml
-
-- name: Download the Gateway API definitions
-  slipway.platform.go_program:
-    source: "{{ role_path }}/files/gateway-api"
-    modules: [sigs.k8s.io/gateway-api]
-  when: ingress_gateway_api and __ingress_crd_dir is not directory
 
 # An ACME certificate is ordered later, when the gateway can answer the CA's challenges. Until then, the gateway uses a placeholder.
 - name: Ensure the certificate of the local CA
@@ -61,7 +40,3 @@
 
 - name: Ensure the gateway runs
   ansible.builtin.import_tasks: gateway.yml
-
-- name: Ensure the certificate of the ACME CA
-  ansible.builtin.include_tasks: acme.yml
-  when: ingress_issuer == 'acme'

@@ -9,19 +9,20 @@
   when: ingress_keep_hostnames and ingress_state == 'present' and ingress_provider in ['local', 'aws'] and ingress_route_namespaces | length > 0
 
 - name: Ensure the gateway is {{ ingress_state }}
-  ansible.builtin.include_tasks:
-    file: "{{ ingress_provider if ingress_state == 'present' else 'absent' }}.yml"
-  # OpenShift's router is part of the cluster, and a team's own gateway is never removed.
-  when: ingress_provider != ('openshift' if ingress_state == 'present' else 'existing')
-
-- name: Ensure the DNS records are {{ ingress_state }}
-  ansible.builtin.include_tasks:
-    file: "dns/{{ 'main' if ingress_state == 'present' else 'absent' }}.yml"
-  when: (ingress_provider, ingress_state) == ('aws', 'present') or __ingress_dns_on or __ingress_dns_earlier | length > 0
-
-- name: Build the proxy that asks people to log in
-  ansible.builtin.include_tasks: login.yml
-  when: ingress_state == 'present' and ingress_login | length > 0
+  ansible.builtin.include_tasks: "{{ __ingress_step }}"
+  loop: "{{ __ingress_steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __ingress_step}
+  vars:
+    __ingress_steps:
+      - refuse.yml: "{{ __ingress_mistakes | length > 0 }}"
+      - definitions.yml: "{{ __ingress_runs and ingress_gateway_api and __ingress_crd_dir is not directory }}"
+      # OpenShift's router is part of the cluster, and a team's own gateway is never removed.
+      - "{{ [ingress_provider ~ '.yml'] if ingress_state == 'present' and ingress_provider != 'openshift' else [] }}"
+      - absent.yml: "{{ ingress_state != 'present' and ingress_provider != 'existing' }}"
+      - acme.yml: "{{ __ingress_runs and ingress_issuer == 'acme' }}"
+      - dns/main.yml: "{{ ingress_state == 'present' and (ingress_provider == 'aws' or __ingress_dns_on or __ingress_dns_earlier | length > 0) }}"
+      - dns/absent.yml: "{{ ingress_state != 'present' and (__ingress_dns_on or __ingress_dns_earlier | length > 0) }}"
+      - login.yml: "{{ ingress_state == 'present' and ingress_login | length > 0 }}"
 
 - name: Return the role's result
   ansible.builtin.set_fact:

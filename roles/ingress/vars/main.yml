@@ -1,4 +1,15 @@
 ---
+__ingress_runs: "{{ ingress_provider == 'local' and ingress_state == 'present' }}"
+__ingress_mistakes: "{{ __ingress_checks | rejectattr('that') }}"
+__ingress_checks:
+  - that: "{{ not __ingress_runs or (ingress_tls_dir | length > 0 and ['host', 'auth_file', 'pull_secret_file'] is subset(ingress_registry | list)) }}"
+    otherwise: >-
+      ingress_provider is local: set ingress_tls_dir to the folder of the local CA, and ingress_registry to host, auth_file and pull_secret_file, as the
+      role registry returns them
+  - that: >-
+      {{ not __ingress_runs or ingress_image | length == 0 or ingress_image is regex('[^\s@]+@sha256:[0-9a-f]{64}', match_type='fullmatch') }}
+    otherwise: "ingress_image: name the image by its digest, such as docker.io/library/traefik:v3.7.15@sha256:<64 digits>"
+
 __ingress_labels: {app.kubernetes.io/name: gateway, app.kubernetes.io/component: ingress}
 # Ports inside the pod: above 1024, since the pod does not run as root. The Gateway's listeners use the same numbers, because Traefik finds the entry
 # point of a listener by its port.

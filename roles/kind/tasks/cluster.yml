@@ -25,8 +25,3 @@
     snapshots: "{{ __kind_node_image.snapshots | default(omit, true) }}"
     timeout: "{{ kind_timeout }}"
   register: __kind_cluster
-
-- name: Show the connections that network policies would refuse
-  ansible.builtin.debug:
-    msg: "{{ __kind_cluster.refused }}"
-  when: __kind_cluster.refused | length > 0

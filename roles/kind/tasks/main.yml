@@ -14,9 +14,15 @@
 - name: Ensure the cluster
   ansible.builtin.import_tasks: cluster.yml
 
-- name: Ensure access for people
-  ansible.builtin.import_tasks: access.yml
-  when: kind_state == "present"
+- name: Show refused connections, and ensure the access for people
+  ansible.builtin.include_tasks: "{{ __kind_step }}"
+  loop: "{{ __kind_steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __kind_step}
+  vars:
+    __kind_steps:
+      - refused.yml: "{{ __kind_cluster.refused | length > 0 }}"
+      # Without a login, there is only something to do if an earlier run had one: it wrote the kubeconfig for people.
+      - access.yml: "{{ kind_state == 'present' and (kind_oidc | length > 0 or (kind_kubeconfig ~ '.login') is exists) }}"
 
 - name: Return the role's result
   ansible.builtin.set_fact:

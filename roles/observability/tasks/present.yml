@@ -1,12 +1,4 @@
 ---
-- name: Check that the gateway serves the host name of the pages
-  ansible.builtin.assert:
-    that: observability_hostname in observability_gateway.hostnames
-    fail_msg: >-
-      the gateway has no certificate for {{ observability_hostname }} yet; run both roles once, with --tags ingress,observability
-    quiet: true
-  when: observability_gateway | length > 0 and not __observability_existing
-
 - name: Check the cluster
   ansible.builtin.import_tasks: cluster.yml
 

@@ -1,20 +1,17 @@
 ---
-- name: Check that postgres_tls is complete
-  ansible.builtin.assert:
-    that: "['cert_file', 'key_file', 'ca_file'] | difference(postgres_tls) | length == 0"
-    fail_msg: "postgres_provider is local: set postgres_tls to cert_file, key_file and ca_file"
-    quiet: true
-
 - name: Ensure the images for the server's version
   ansible.builtin.import_tasks: images.yml
 
-- name: Prepare the server for backups
-  ansible.builtin.include_tasks: backups.yml
-  when: postgres_backups | length > 0
-
-- name: Ensure the data is ready for the new version
-  ansible.builtin.include_tasks: upgrade.yml
-  when: __postgres_version.upgrade_from is not none
+- name: Prepare the backups and the data
+  ansible.builtin.include_tasks: "{{ __postgres_preparation }}"
+  loop: "{{ __postgres_preparations | slipway.platform.steps }}"
+  loop_control: {loop_var: __postgres_preparation}
+  vars:
+    __postgres_preparations:
+      - backups.yml: "{{ postgres_backups | length > 0 }}"
+      - restore.yml: "{{ __postgres_restores }}"
+      # A restore finds out the version of its data itself.
+      - upgrade.yml: "{{ not __postgres_restores and __postgres_version.upgrade_from is not none }}"
 
 - name: Ensure the server runs
   slipway.platform.k8s_apply:

@@ -1,7 +1,12 @@
 ---
 - name: Ensure the PostgreSQL server is {{ postgres_state }}
-  ansible.builtin.include_tasks:
-    file: "{{ postgres_provider if postgres_state == 'present' else 'absent' }}.yml"
+  ansible.builtin.include_tasks: "{{ __postgres_step }}"
+  loop: "{{ __postgres_steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __postgres_step}
+  vars:
+    __postgres_steps:
+      - refuse.yml: "{{ __postgres_mistakes | length > 0 }}"
+      - "{{ postgres_provider if postgres_state == 'present' else 'absent' }}.yml"
 
 - name: Return the role's result
   ansible.builtin.set_fact:

@@ -1,4 +1,16 @@
 ---
+__postgres_runs: "{{ postgres_provider == 'local' and postgres_state == 'present' }}"
+__postgres_restores: "{{ postgres_backups | length > 0 and postgres_restore | length > 0 }}"
+__postgres_in_the_way: >-
+  {{ postgres_parameters | map('lower') | select('in', ['archive_mode', 'archive_command', 'archive_library']) | list
+     + (['wal_level minimal'] if postgres_parameters.wal_level | default('') == 'minimal' else []) }}
+__postgres_mistakes: "{{ __postgres_checks | rejectattr('that') }}"
+__postgres_checks:
+  - that: "{{ not __postgres_runs or ['cert_file', 'key_file', 'ca_file'] is subset(postgres_tls | list) }}"
+    otherwise: "postgres_provider is local: set postgres_tls to cert_file, key_file and ca_file"
+  - that: "{{ not (__postgres_runs and postgres_backups and __postgres_in_the_way) }}"
+    otherwise: "postgres_parameters has {{ __postgres_in_the_way | join(' and ') }}, but backups set how the server archives its log: remove that"
+
 __postgres_labels: {app.kubernetes.io/name: postgres, app.kubernetes.io/component: database}
 __postgres_host: "postgres.{{ postgres_namespace }}.svc.cluster.local"
 __postgres_port: 5432

@@ -1,6 +1,6 @@
 ---
 - name: Ensure the instances of this provider
-  ansible.builtin.include_tasks: "{{ redis_provider }}.yml"
+  ansible.builtin.import_tasks: local.yml
 
 - name: Return the role's result
   ansible.builtin.set_fact:

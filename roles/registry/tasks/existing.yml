@@ -1,10 +1,4 @@
 ---
-- name: Check that registry_host is set
-  ansible.builtin.assert:
-    that: registry_host | length > 0
-    fail_msg: "registry_provider is existing: set registry_host to the host (and port) of the registry"
-    quiet: true
-
 - name: Return the role's result
   ansible.builtin.set_fact:
     registry_result:

@@ -1,10 +1,4 @@
 ---
-- name: Check that registry_path is set
-  ansible.builtin.assert:
-    that: registry_path | length > 0
-    fail_msg: "registry_provider is local: set registry_path to a folder for configuration and credentials"
-    quiet: true
-
 - name: Build the registry image
   slipway.platform.debian_image:
     images: "{{ __registry_images }}"

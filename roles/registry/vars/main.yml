@@ -1,4 +1,11 @@
 ---
+__registry_mistakes: "{{ __registry_checks | rejectattr('that') }}"
+__registry_checks:
+  - that: "{{ registry_provider != 'local' or registry_path | length > 0 }}"
+    otherwise: "registry_provider is local: set registry_path to a folder for configuration and credentials"
+  - that: "{{ registry_provider != 'existing' or registry_host | length > 0 }}"
+    otherwise: "registry_provider is existing: set registry_host to the host (and port) of the registry"
+
 __registry_images:
   - name: registry
     repository: slipway/registry

@@ -9,4 +9,3 @@
     released: "{{ release_earlier }}"
     signer: "{{ release_signer | default(omit, true) }}"
   register: __release_leaving
-  when: release_scope | length > 0 and (release_tree | length == 0 or release_scope.pulls | default(false)) and not ansible_check_mode

@@ -32,22 +32,16 @@
     admission: "{{ release_admission | default(omit, true) }}"
   when: release_scope | length > 0
 
-- name: Create a point in the backups before a migration
-  ansible.builtin.include_tasks: point.yml
-  when: release_backups | length > 0 and release_tree | length == 0 and __release_rendered.definitions is defined
-
-- name: Stop the soaks of the images to be replaced
-  ansible.builtin.import_tasks: leave.yml
-
 - name: Release the services
-  ansible.builtin.include_tasks: "{{ 'tree' if release_tree | length > 0 else 'rollout' if __release_rendered.strategies or release_only else 'cluster' }}.yml"
-
-# Included, so that a run without a signer need not load the code for statements.
-- name: Attach the deployment statement
-  ansible.builtin.include_tasks: sign.yml
+  ansible.builtin.include_tasks: "{{ __release_step }}"
+  loop: "{{ __release_steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __release_step}
   vars:
-    __release_serving: "{{ __release_rendered.services | dict2items | rejectattr('key', 'in', __release.left | default([])) | items2dict }}"
-  when: release_signer | length > 0 and release_tree | length == 0 and not ansible_check_mode and not __release.waits | default(false)
+    __release_steps:
+      - point.yml: "{{ release_backups | length > 0 and release_tree | length == 0 and __release_rendered.definitions is defined }}"
+      - leave.yml: "{{ release_scope | length > 0 and (release_tree | length == 0 or release_scope.pulls | default(false)) and not ansible_check_mode }}"
+      - "{{ 'tree' if release_tree | length > 0 else 'rollout' if __release_rendered.strategies or release_only else 'cluster' }}.yml"
+      - deployed.yml: "{{ release_signer | length > 0 and release_tree | length == 0 and not ansible_check_mode }}"
 
 - name: Return the role's result
   ansible.builtin.set_fact:

@@ -1,13 +1,12 @@
 ---
 - name: Ensure the secrets are {{ secrets_state }}
-  ansible.builtin.include_tasks:
-    file: "{{ secrets_provider if secrets_state == 'present' else 'absent' }}.yml"
-
-- name: Ensure that no stored value stays on this machine
-  ansible.builtin.file:
-    path: "{{ item }}"
-    state: absent
-  loop: "{{ __secrets_waiting }}"
+  ansible.builtin.include_tasks: "{{ __secrets_step }}"
+  loop: "{{ __secrets_steps | slipway.platform.steps }}"
+  loop_control: {loop_var: __secrets_step}
+  vars:
+    __secrets_steps:
+      - "{{ secrets_provider if secrets_state == 'present' else 'absent' }}.yml"
+      - waiting.yml: "{{ __secrets_waiting | length > 0 }}"
 
 - name: Return the role's result
   ansible.builtin.set_fact:

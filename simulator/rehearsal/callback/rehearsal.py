@@ -30,13 +30,26 @@ class CallbackModule(CallbackBase):
         self._tasks: dict[str, dict[str, str]] = {}
 
     def _note(self, result: Any, status: str) -> None:
-        """A task that was executed once counts as such, however often it was skipped."""
-        where, said = str(result.task.get_path()), result.result
-        before = self._tasks.get(where)
-        if before and before["status"] != "skipped" and status in ("skipped", "ok"):
-            return
+        said = result.result
         why = str(said.get("false_condition") or said.get("skip_reason") or "") if status == "skipped" else ""
-        self._tasks[where] = {"name": result.task.get_name(), "status": status, "why": why}
+        self._keep(str(result.task.get_path()), result.task.get_name(), status, why)
+        if result.task.action.endswith("include_tasks"):
+            self._note_steps(result.task, [each[each["ansible_loop_var"]] for each in said.get("results", ()) if not each.get("skipped")])
+
+    def _note_steps(self, task: Any, included: list[Any]) -> None:
+        """Note a step that its list left out like a skipped task, since Ansible never hears of it."""
+        role = task.get_name().removesuffix(task.name)
+        listed = [step for name, steps in task.vars.items() if name.endswith("_steps") for step in steps if isinstance(step, dict)]
+        conditions = {file: str(condition).strip("{} ") for step in listed for file, condition in step.items()}
+        for file in [*conditions, *(each for each in included if isinstance(each, str) and each.endswith(".yml"))]:
+            name = role + file.removeprefix("tasks/")
+            self._keep(name, name, *(("included", "") if file in included else ("skipped", conditions[file])))
+
+    def _keep(self, where: str, name: str, status: str, why: str) -> None:
+        """A task that was executed once counts as such, however often it was skipped."""
+        before = self._tasks.get(where)
+        if not (before and before["status"] != "skipped" and status in ("skipped", "ok")):
+            self._tasks[where] = {"name": name, "status": status, "why": why}
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._note(result, "changed" if result.result.get("changed") else "ok")

@@ -95,7 +95,7 @@ def test_each_run_wakes_the_environment_or_says_that_it_sleeps(run: Run, wanted:
 
 
 def reads_results(path: Path) -> bool:
-    named = re.findall(r"(?:(?:import|include)_(?:tasks|playbook)|file): ([\w/.]+\.yml)", path.read_text())
+    named = re.findall(r"(?:(?:import|include)_(?:tasks|playbook):|file:| -) ([\w/.]+\.yml)", path.read_text())
     return path.name == "returned.yml" or any(reads_results(path.parent / name) for name in named if (path.parent / name).exists())
 
 

@@ -1,0 +1,6 @@
+---
+- name: Check the backup store and its key
+  slipway.platform.backup_store:
+    backups: "{{ slipway.backups }}"
+    state: checked
+    new_store: "{{ new_store | default(false) }}"

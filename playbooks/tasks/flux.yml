@@ -1,0 +1,8 @@
+---
+- name: Ensure that Flux pulls the tree
+  slipway.platform.flux_sync:
+    kubeconfig: "{{ slipway.kubeconfig }}"
+    tree: "{{ slipway.tree }}"
+    environment: "{{ slipway_environment }}"
+    namespace: "{{ slipway_namespace }}"
+  tags: charts

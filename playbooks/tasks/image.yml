@@ -1,0 +1,15 @@
+---
+- name: Build the service images
+  ansible.builtin.import_role:
+    name: slipway.platform.image
+    public: false
+    rolespec_validate: false
+  vars:
+    image_registry: "{{ slipway.registry_access }}"
+    image_services: "{{ [] if slipway.kept.all else __slipway_score.builds }}"
+    image_tagged: "{{ slipway.tagged }}"
+    image_lock_file: "{{ slipway.images_lock }}"
+    image_refresh: "{{ (refresh | default('')).split(',') | map('trim') | select | list }}"
+    image_record_dir: "{{ slipway_state_dir }}/images"
+    image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"
+  tags: image

@@ -1,0 +1,5 @@
+---
+- name: Show the promoted services, which are not built
+  ansible.builtin.debug:
+    msg: "{{ __slipway_serving.notes }}"
+  tags: image

@@ -1,0 +1,4 @@
+---
+- name: Bring back the secrets and records
+  slipway.platform.backup_rebuild:
+    step: records

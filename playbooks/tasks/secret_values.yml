@@ -1,0 +1,13 @@
+---
+- name: Check that every secret has a value
+  slipway.platform.own_secret_info:
+    store: "{{ slipway.secret_store }}"
+    secrets: "{{ __slipway_secrets }}"
+    door: "{{ slipway.door }}"
+    playbook: "{{ lookup('slipway.platform.playbook_command', 'secret') }}"
+  register: __slipway_values
+
+- name: Stop if a secret has no value
+  ansible.builtin.fail:
+    msg: "{{ __slipway_values.report }}"
+  when: __slipway_values.report | default('') | length > 0

@@ -1,0 +1,13 @@
+---
+- name: Show the summary
+  slipway.platform.summary:
+    environment: "{{ slipway_environment }}"
+    ca_file: "{{ ingress_result.ca_file }}"
+    kubeconfig: "{{ slipway.kubeconfig }}"
+    namespace: "{{ slipway_namespace }}"
+    services: "{{ release_result.services }}"
+    versions: "{{ slipway.closing.versions }}"
+    stages: "{{ __slipway_stages }}"
+    notes: "{{ slipway.closing.notes + __slipway_start.notes | default([]) }}"
+    next_steps: "{{ slipway.closing.next_steps }}"
+    path: "{{ slipway_state_dir }}/summary.json"

@@ -1,0 +1,18 @@
+---
+- name: Remove the oldest tags of commits from images that near ECR's limit
+  slipway.platform.ecr_tags:
+    images: "{{ image_result.images.values() | map(attribute='reference') }}"
+    project_dir: "{{ slipway_project_dir }}"
+  when: registry_provider == 'ecr'
+  tags: image
+
+- name: Add the given tag to the images of the services
+  slipway.platform.image_promote:
+    images: "{{ dict(__images | zip(__images | map('regex_replace', '@.*', ':' ~ tag))) | dict2items('source', 'destination') }}"
+    ca_file: "{{ slipway.registry_access.ca_file }}"
+    auth_file: "{{ slipway.registry_access.auth_file }}"
+    aws_profile: "{{ slipway.registry_access.aws_profile }}"
+  vars:
+    __images: "{{ image_result.images.values() | map(attribute='reference') }}"
+  when: not slipway.kept.all and __slipway_score.builds | length > 0
+  tags: image

@@ -1,0 +1,33 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Validate the inputs of roles once, before anything is touched. The playbooks then leave out the task with which Ansible validates each role."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping
+from typing import Any
+
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.slipway.platform.plugins.module_utils._inventory.check import Variable
+from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
+
+LATER = object()
+"""A value that can't be evaluated yet. The module that gets it checks it."""
+
+
+def refused(given: Mapping[str, Variable], value: Callable[[str], Any], catalogue: Catalogue, roles: Collection[str]) -> Iterator[str]:
+    """Yield a mistake for each input that Ansible's validation of these roles would refuse. It shows no value, since that may be a secret."""
+    for name, variable in given.items():
+        role = catalogue.roles.get(name)
+        if role in roles and (variable.typed or name not in catalogue.derived) and (found := value(name)) is not LATER:
+            option = catalogue.inputs[name]
+            if not _accepts(name, option, found):
+                form = f"one of {', '.join(map(repr, option['choices']))}" if "choices" in option else f"a value of the type {option.get('type', 'str')}"
+                yield f"{name}: the role {role} refuses this value, or a part of it; write {form} as in the role's reference, or leave it out"
+
+
+def _accepts(name: str, option: Mapping[str, Any], value: Any) -> bool:
+    try:
+        return not ArgumentSpecValidator({name: option}).validate({name: value}).error_messages
+    except (AttributeError, TypeError):  # for some items of the wrong type
+        return False

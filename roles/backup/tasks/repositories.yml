@@ -1,0 +1,7 @@
+---
+- name: Ensure the store, its wrapped password and the cluster's history
+  slipway.platform.backup_store:
+    backups: "{{ backup_settings }}"
+    history: "{{ backup_history }}"
+    new_store: "{{ backup_new_store }}"
+  register: __backup_store

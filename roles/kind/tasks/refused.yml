@@ -1,0 +1,4 @@
+---
+- name: Show the connections that network policies would refuse
+  ansible.builtin.debug:
+    msg: "{{ __kind_cluster.refused }}"
