@@ -61,6 +61,12 @@ options:
       licenses:
         description: Licenses of the image's contents, as an SPDX expression.
         type: str
+      migration_files:
+        description: Files that the service's migration depends on, as patterns of a C(.containerignore). Each must match a file of the build.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.1.0
   bases:
     description: Base images by build argument name, each as C(registry/repository@digest).
     type: dict
@@ -136,6 +142,9 @@ images:
       type: bool
     sbom:
       description: Digest of the attached SBOM.
+      type: str
+    migration:
+      description: Digest of O(services[].migration_files), the Containerfile, its stage and its arguments. Empty without such files.
       type: str
 built:
   description: Services whose image was built by this run, or would be built in check mode.

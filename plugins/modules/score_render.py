@@ -28,7 +28,7 @@ options:
     description:
       - Image of each service that is built from source, by service name.
       - Each image is either a reference by digest, or a dictionary with V(reference) and V(tag), like the entries of RV(ignore:image_result.images) of the
-        image role.
+        image role. With their V(migration), a migration that names its files runs only if its inputs have changed.
     type: dict
     required: true
   bindings:

@@ -15,6 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl imp
 from ansible_collections.slipway.platform.plugins.module_utils._dumps import dump, load, source
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import migrations
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._postgres import connection, model
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import InPod
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
@@ -65,9 +68,20 @@ def postgres_load(params: dict[str, Any], check_mode: bool, progress: Progress) 
             source.recognize(stream)
             return Loaded(database, change)
         with Ticker(progress).during(f"Loading {database}"):
-            left_out, warnings = load.load(stream, database, *_reach(params, progress))
+            psql, programs = _reach(params, progress)
+            forgotten = _forget_migrations(params, database)
+            left_out, warnings = load.load(stream, database, psql, programs)
     progress(f"Loaded {database}" + (f"; left out: {', '.join(left_out)}" if left_out else ""))
+    for line in migrations.next_release(forgotten):
+        progress(line)
     return Loaded(database, change, left_out, warnings)
+
+
+def _forget_migrations(params: dict[str, Any], database: str) -> list[str]:
+    """Several services may share the database."""
+    client = Client(connect(Path(params["kubeconfig"])))
+    users = [each for each in params["bindings"] if each["database"] == database and each.get("namespace")]
+    return [name for each in users for name in migrations.forget(client, each["namespace"], [each["service"]])]
 
 
 def _path(file: str) -> Path:

@@ -101,6 +101,7 @@ IMAGE_BUILD: dict[str, Any] = {
             "repository": {"type": "str"},
             "arguments": {"type": "dict", "default": {}},
             "licenses": {"type": "str"},
+            "migration_files": {"type": "list", "elements": "str", "default": []},
         },
     },
     "bases": {"type": "dict", "default": {}},

@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._oci.push import 
 from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest, Reference, check_repository
 from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Manifest, Registry
 from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, printable
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
 
 _PARALLEL = 2
@@ -48,6 +48,7 @@ class Service:
     repository: str
     arguments: Mapping[str, str]
     licenses: str
+    migration_files: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -66,11 +67,12 @@ class Request:
 
 @dataclass(frozen=True)
 class Wanted:
-    """A requested image: its source, its key, and its possible tags in order of preference."""
+    """A requested image: its source, its key, and its possible tags in order of preference. ``migration``: as in ``Image``."""
 
     service: Service
     source: source.Source
     key: str
+    migration: str = ""
 
     @property
     def tags(self) -> tuple[str, str]:
@@ -83,7 +85,7 @@ UNKNOWN = Digest("sha256", "0" * 64)
 
 @dataclass(frozen=True)
 class Image:
-    """An image of a service. In check mode its digest is ``UNKNOWN`` if it is not built yet."""
+    """An image of a service. In check mode its digest is ``UNKNOWN`` if it is not built yet. ``migration``: the digest of its migration's files."""
 
     reference: str
     tag: str
@@ -91,6 +93,7 @@ class Image:
     revision: str
     dirty: bool
     sbom: str
+    migration: str = ""
 
 
 @dataclass(frozen=True)
@@ -137,7 +140,22 @@ def _inspect(request: Request, service: Service) -> Wanted:
         # Use the digest only, so that the same base in another registry gives the same image.
         **{f"base {name}": _base_digest(request, name, value) for name, value in request.bases.items()},
     }
-    return Wanted(service, found, _artifacts.key_of(inputs))
+    return Wanted(service, found, _artifacts.key_of(inputs), _migration(service, found))
+
+
+def _migration(service: Service, found: source.Source) -> str:
+    """Hash the files of the migration, and the recipe, which decides what its command does with them."""
+    matched = {pattern: source.matching(found, pattern) for pattern in service.migration_files}
+    if missing := [printable(pattern) for pattern, files in matched.items() if not files]:
+        raise InvalidInput(
+            f"{service.name}: metadata.slipway.migrate.files: no file of the build matches {', '.join(missing)}; "
+            f"write paths below {service.source} that neither git nor .containerignore ignores",
+            service=service.name,
+        )
+    if not matched:
+        return ""
+    content = source.content_of(found, [service.containerfile, *(name for files in matched.values() for name in files)])
+    return _artifacts.key_of({"content": content, "stage": service.stage, **{f"argument {name}": value for name, value in service.arguments.items()}})
 
 
 def _base_digest(request: Request, name: str, text: str) -> str:
@@ -264,7 +282,7 @@ def _revision(wanted: Wanted) -> str:
 def _image(request: Request, wanted: Wanted, tag: str, digest: Digest | None, listed: str = "") -> Image:
     known = digest or UNKNOWN
     reference = Reference(request.registry.host, wanted.service.repository, digest=known)
-    return Image(str(reference), tag, str(known), _revision(wanted), wanted.source.dirty, listed)
+    return Image(str(reference), tag, str(known), _revision(wanted), wanted.source.dirty, listed, wanted.migration)
 
 
 def request_from(
@@ -281,6 +299,7 @@ def request_from(
             repository=s["repository"] or s["name"],
             arguments=s["arguments"],
             licenses=s["licenses"] or "",
+            migration_files=s.get("migration_files") or (),
         )
         for s in params["services"]
     ]

@@ -9,7 +9,7 @@ import os
 import re
 import stat
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
@@ -85,6 +85,17 @@ def identify(path: Path, containerfile: str) -> Source:
     files = tuple(sorted(f"{part.prefix}{name}" for part in parts for name in part.files))
     revision, epoch = parts[0].last_commit
     return Source(path, revision, epoch, not revision or any(part.changed for part in parts), _content(path, files), _url(path), files)
+
+
+def matching(source: Source, pattern: str) -> list[str]:
+    """Return the files that a line of a ``.containerignore`` would match."""
+    rules = ignore.parse([pattern])
+    return [name for name in source.files if ignore.ignored(rules, name)]
+
+
+def content_of(source: Source, files: Sequence[str]) -> str:
+    """Return a digest (hex) over some files. A link among them may lead to any other, so then all count."""
+    return source.content if any((source.path / name).is_symlink() for name in files) else _content(source.path, tuple(sorted(set(files))))
 
 
 def containerfile(folder: Path, wanted: str = "Containerfile") -> str:

@@ -28,6 +28,8 @@ PROCESS = "slipway.platform/process"
 """Label of the objects and pods of a further process or a scheduled job, with its name."""
 SECRET_VERSIONS = "slipway.platform/secret-versions"
 """Annotation of a pod template: ``name=version`` of each Secret that it reads, with commas between them."""
+MIGRATION_INPUTS = "slipway.platform/migration-inputs"
+"""Annotation of the pod template of a migration that names its files: a digest of all that it depends on (migrations.py)."""
 
 
 def service_of(manifest: Mapping[str, Any]) -> str:

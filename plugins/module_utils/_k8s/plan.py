@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import applyset
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import applyset, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Key, Kind, Object, split_api_version
@@ -53,6 +53,7 @@ class Plan:
     """The manifests and the set's live members. ``recorded``: the scope in the set's parent; ``absent``: namespaces that do not exist.
 
     ``left``: live members that the apply leaves alone. They are not among the ``members``, and their manifests not among the ``items``.
+    A completed migration is among them if it makes a new one needless.
     """
 
     items: list[Item]
@@ -74,9 +75,10 @@ def plan(client: Client, request: Request) -> Plan:
     kinds = {i.kind for i in items if i.kind}
     members = group.members(client, recorded, kinds) if recorded else {}
     leaves = request.change.leaves if request.change else lambda _: False
-    items = client.map(lambda i: _with_live(client, i, members, absent, request), [i for i in items if not leaves(i.manifest)])
+    proofs = {i.key: job for i in items if (job := migrations.proof(i.manifest, members.values()))}
+    items = client.map(lambda i: _with_live(client, i, members, absent, request), [i for i in items if not leaves(i.manifest) and i.key not in proofs])
     written = {item.key for item in items}
-    left = {key: live for key, live in members.items() if key not in written and leaves(live)}
+    left = {key: live for key, live in members.items() if key not in written and (leaves(live) or live in proofs.values())}
     members = {key: live for key, live in members.items() if key not in left}
     return Plan(items, members, recorded, Scope(frozenset(k.group_kind for k in kinds), namespaces), absent, left)
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._postgres import catalog as pg_catalog
 from ansible_collections.slipway.platform.plugins.module_utils._postgres import extensions, model, plan
@@ -71,6 +72,9 @@ def ensure(request: Request, client: Client | None, psql: Administrator | None, 
     steps = replace(steps, extensions=extensions.plan(extensions.look(psql, wishes, catalog.databases), wishes, request.policy.admin_extensions))
     if client and psql and not dry_run:
         store.write(client, secrets.changes)
+        new = [own for own, binding in used.items() if binding.database not in catalog.databases]
+        for namespace in sorted({own.namespace for own in new}):  # after the loss of a volume, the Jobs of the old databases are still there
+            migrations.forget(client, namespace, {own.service for own in new if own.namespace == namespace})
         if steps.statements:
             psql(steps.script())
     return replace(_result(used, secrets, steps, catalog, dry_run), warnings=warnings)

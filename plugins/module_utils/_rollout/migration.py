@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import plan
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
@@ -25,8 +25,9 @@ _NEEDED = ("ConfigMap", "NetworkPolicy")
 
 
 def pending(old: Sequence[Object], new: Sequence[Object], service: str) -> Object | None:
-    """Return the Job of a service's migration, unless it ran for the old version."""
-    return next((m for m in _added(old, new, service) if m["kind"] == "Job"), None)
+    """Return the Job of a service's migration, unless the old version has the same one, or one with the same inputs."""
+    known = {migrations.inputs_of(m) for m in old if service_of(m) == service} - {""}
+    return next((m for m in _added(old, new, service) if m["kind"] == "Job" and migrations.inputs_of(m) not in known), None)
 
 
 def check(client: Client, request: plan.Request, old: Sequence[Object], strategy: Strategy, progress: Progress) -> None:
@@ -55,8 +56,10 @@ def _added(old: Sequence[Object], new: Sequence[Object], service: str) -> list[O
 
 
 def _planning(job: Object, command: Sequence[str]) -> Object:
-    """Return the Job with another name and command."""
+    """Return the Job with another name and command. It lacks the migration's inputs, so that neither can stand for the other."""
     template = job["spec"]["template"]
+    if migrations.inputs_of(job):
+        template = template | {"metadata": template["metadata"] | {"annotations": {}}}
     container = {key: value for key, value in template["spec"]["containers"][0].items() if key != "args"} | {"command": list(command)}
     spec = job["spec"] | {"template": template | {"spec": template["spec"] | {"containers": [container]}}}
     return job | {"metadata": job["metadata"] | {"name": "-plan-".join(job["metadata"]["name"].rsplit("-migrate-", 1))}, "spec": spec}

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import In
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, history, parts
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, history, migrations, parts
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import release as releases
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
@@ -125,7 +125,11 @@ def _preview(client: Client, request: releases.Request, revisions: Sequence[Revi
     foreign = [r for r in beside if r not in own]
     done = releases.release(client, request, progress, _beside(foreign))
     begun = bool(own) and not parts.changed(history.standing(revisions), manifests)
-    return replace(_plain(done), begun=begun, warnings=[*done.warnings, *warnings], sent=_sent(history.standing(revisions, foreign), manifests))
+    last: Sequence[Object] = history.standing(revisions, foreign)
+    # A lost Job alone must not turn a promotion that is done into one that waits for approvals.
+    if any(map(migrations.inputs_of, manifests)) and parts.changed(last, manifests):
+        last = migrations.baseline(last, manifests, migrations.read(client, request.apply.namespace))
+    return replace(_plain(done), begun=begun, warnings=[*done.warnings, *warnings], sent=_sent(last, manifests))
 
 
 def _sent(before: Sequence[Object], after: Sequence[Object]) -> list[dict[str, str]]:

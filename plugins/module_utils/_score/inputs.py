@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -50,13 +50,17 @@ class Service:
 
 @dataclass(frozen=True)
 class Backing:
-    """The pods or addresses behind a binding, for which a NetworkPolicy permits connections."""
+    """The pods or addresses behind a binding, for which a NetworkPolicy permits connections.
+
+    ``server`` changes when other data may have come to the same address.
+    """
 
     host: str | None
     port: int | None
     namespace: str | None
     pod_labels: Mapping[str, str]
     cidrs: tuple[str, ...]
+    server: str = ""
 
 
 @dataclass(frozen=True)
@@ -157,10 +161,11 @@ class Settings:
 
 @dataclass(frozen=True)
 class Image:
-    """An image reference with digest, and its version for display."""
+    """An image reference with digest, and its version for display. ``migration``: the digest of its migration's files; "" if unknown."""
 
     reference: str
     version: str
+    migration: str = ""
 
 
 def services(items: Sequence[Values], project: Path) -> list[Service]:
@@ -261,7 +266,7 @@ def images(values: Values) -> dict[str, Image]:
         if not PINNED.fullmatch(reference):
             raise InvalidInput(f"the image of service {name} is {reference!r}, but a digest is required: registry/repository@sha256:<64 hex digits>")
         digest = reference.rsplit(":", 1)[1][:12]
-        found[name] = Image(reference, _label(str(details.get("tag") or digest)))
+        found[name] = Image(reference, _label(str(details.get("tag") or digest)), str(details.get("migration") or ""))
     return found
 
 
@@ -287,6 +292,8 @@ def bindings(results: Sequence[Values], delivered: Sequence[Values]) -> dict[tup
             result.get("namespace"),
             result.get("pod_labels") or {},
             tuple(result.get("cidrs") or ()),
+            # Each major version of the embedded server has a folder of its own, and each instance of RDS a secret of its own.
+            f"{result.get('engine_version') or ''} {result.get('secret_arn') or ''}".strip(),
         )
         for item in result.get("bindings") or ():
             found[item["service"], item["resource"]] = _binding(item, backing)
@@ -302,7 +309,7 @@ def bindings(results: Sequence[Values], delivered: Sequence[Values]) -> dict[tup
 
 
 def _binding(item: Values, backing: Backing, known: Binding | None = None) -> Binding:
-    own = Backing(item.get("host") or backing.host, item.get("port") or backing.port, backing.namespace, backing.pod_labels, backing.cidrs)
+    own = replace(backing, host=item.get("host") or backing.host, port=item.get("port") or backing.port)
     database = item.get("database") or (known.database if known else None)
     version = str(item.get("version") or (known.version if known else ""))
     return Binding(item["service"], item.get("resource") or "", item["secret"], version, database, own)

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._score import (
     inputs,
     login,
     mesh,
+    migration,
     render,
     rollout,
     routing,
@@ -24,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._score import (
 )
 from ansible_collections.slipway.platform.plugins.module_utils._score.context import Context, Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._score.provided import parse
+from ansible_collections.slipway.platform.plugins.module_utils._score.workload import Workload
 
 
 @dataclass(frozen=True)
@@ -76,7 +78,7 @@ def render_request(request: Request) -> Rendered:
     settings = inputs.settings(request.environment, request.namespace, request.settings)
     environment = render.Environment(
         settings,
-        inputs.images(request.images),
+        _images(request, workloads),
         inputs.bindings(request.bindings, request.secrets),
         inputs.gateway(request.gateway),
         inputs.telemetry(request.telemetry),
@@ -98,6 +100,14 @@ def render_request(request: Request) -> Rendered:
     strategies = [each for each in map(rollout.strategy, found) if each]
     warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
     return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))
+
+
+def _images(request: Request, workloads: Sequence[Workload]) -> dict[str, inputs.Image]:
+    """A controller that pulls a tree runs every new Job, so there the files of migrations do not count."""
+    images = inputs.images(request.images)
+    if (request.existing or {}).get("tree"):
+        return {name: replace(image, migration="") for name, image in images.items()}
+    return migration.with_notes(images, workloads)
 
 
 def _describe(context: Context) -> dict[str, Any]:

@@ -184,8 +184,8 @@ def _build(data: Mapping[str, Any], folder: Path) -> Build:
 
 
 def _migration(data: Mapping[str, Any]) -> Migration:
-    command, args, plan, compatible = (tuple(data.get(key, ())) for key in ("command", "args", "plan", "compatible"))
-    return Migration(command, args, data.get("timeoutSeconds", MIGRATION_SECONDS), plan, compatible)
+    command, args, plan, compatible, files = (tuple(data.get(key, ())) for key in ("command", "args", "plan", "compatible", "files"))
+    return Migration(command, args, data.get("timeoutSeconds", MIGRATION_SECONDS), plan, compatible, files)
 
 
 def autoscaling(data: Mapping[str, Any]) -> Autoscaling | None:

@@ -189,6 +189,12 @@ SLIPWAY = mapping(
             {
                 "command": _PROGRAM,
                 "args": _PROGRAM,
+                "files": {
+                    "type": "array",
+                    "minItems": 1,
+                    "items": text("a file, a folder or a pattern below the folder of score.yaml", minLength=1),
+                    "x-expected": "a list of the files that the migration depends on, for example [migrations]",
+                },
                 "timeoutSeconds": whole(1, 3600),
                 "plan": _PROGRAM,
                 "compatible": {"type": "array", "items": text("a table or a column, for example orders.note", minLength=1)},

@@ -57,7 +57,7 @@ _METADATA = ("name", "annotations", "slipway")
 def check(document: Document, folder: Path) -> Iterator[Problem]:
     """Find all such problems, in no particular order. ``folder`` contains the ``source`` files."""
     yield from references.check(document)
-    for part in (_metadata, _annotations, _service, _resources, _routes, _scaling, _egress, _login, _processes, _secrets, _writable):
+    for part in (_metadata, _annotations, _service, _resources, _routes, _scaling, _egress, _login, _processes, _migration, _secrets, _writable):
         yield from part(document)
     yield from _flags(document, folder)
     yield from _env_files(document, folder)
@@ -199,6 +199,19 @@ def _processes(document: Document) -> Iterator[Problem]:
                 yield document.at_value((*base, key), *fault)
         yield from _variables(document, base, value)
         yield from _amounts(document, base, value)
+
+
+def _migration(document: Document) -> Iterator[Problem]:
+    """The build checks that each path matches a file: a promoted description comes without its source."""
+    key: KeyPath = ("metadata", "slipway", "migrate", "files")
+    paths = document.data["metadata"].get("slipway", {}).get("migrate", {}).get("files", [])
+    if paths and not any(each.get("image") == BUILT_IMAGE and not each.get("before") for each in document.data["containers"].values()):
+        yield document.at_key(key, "needs a main container with `image: .`", "remove it: the migration then runs with each new image")
+    for number, path in enumerate(paths):
+        if not _inside(path):
+            yield document.at_value((*key, number), f"`{printable(path)}` is outside the folder of score.yaml", "write a path below it")
+        elif posixpath.normpath(path) == "." or path.lstrip().startswith(("!", "#")):
+            yield document.at_value((*key, number), f"`{printable(path)}` names no part of the source", "write a file or a folder, such as migrations")
 
 
 def _egress(document: Document) -> Iterator[Problem]:

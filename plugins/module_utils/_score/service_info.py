@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._score import (
     acceptance,
     enforced,
     inputs,
+    migration,
     own_secrets,
     pod,
     processes,
@@ -80,6 +81,7 @@ def gather(
     builds = [_build(context) for context in found if context.workload.build is not None]
     warnings = [text for context in found for text in (*_about_files(context), *context.warnings, *acceptance.warnings(context), *_warnings(context.workload))]
     warnings += [text for context in found for text in (*processes.warnings(context), *_about_extensions(context), *_unused_hosts(context))]
+    warnings += [text for context in found for text in migration.warnings(context)]
     warnings += _unused_items(environment.provided, found)
     return Info(
         {context.name: _describe(context) | (_rollout(context) if provided is not None else {}) for context in found},
@@ -238,7 +240,7 @@ def _hosts(context: Context) -> set[str]:
 
 
 def _build(context: Context) -> dict[str, Any]:
-    build = context.workload.build
+    build, migrates = context.workload.build, context.workload.migration
     assert build is not None
     return {
         "name": context.name,
@@ -247,6 +249,7 @@ def _build(context: Context) -> dict[str, Any]:
         "target": build.target or "",
         "tests": build.tests or "",
         "arguments": dict(build.args or {}),
+        **({"migration_files": list(migrates.files)} if migrates and migrates.files else {}),
     }
 
 

@@ -125,6 +125,7 @@ class Migration:
     timeout: int
     plan: tuple[str, ...] = ()
     compatible: tuple[str, ...] = ()
+    files: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.kept import Description, Entry
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.rejections import UNCHECKED, Refusals, gaining, images_of
+from ansible_collections.slipway.platform.plugins.module_utils._score import migration
 from ansible_collections.slipway.platform.plugins.module_utils._serving import bypass
 from ansible_collections.slipway.platform.plugins.module_utils._serving.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._serving.listing import Listing
@@ -59,7 +60,7 @@ class Admission:
             return Admitted(False, self._warnings)
         if not scene.wanted and scene.records.problem:
             raise Conflict(f"{scene.scope['ledger']}, line {scene.records.line}: {scene.records.problem}; so the current release is unknown")
-        descriptions = {each.name: each.description() for each in listed}
+        descriptions = {each.name: _described(each, definitions) for each in listed}
         served, new = scene.served(descriptions), versions(definitions)
         entries = {each.name: _entry(each, new[each.name], descriptions[each.name], definitions, imported) for each in listed}
         if promotes:
@@ -166,6 +167,11 @@ class Admission:
         news = [each for each in entries if last.get(each.service) != each or (promotes and each.promoted and not last[each.service].promoted)]
         order = max([self._now.timestamp(), *(each.order + 1 for each in last.values())])
         return [replace(each, records=len(self._scene.records.records), order=order) for each in news]
+
+
+def _described(listed: Listed, definitions: Sequence[Object]) -> Description:
+    found = listed.description()
+    return replace(found, files={**found.files, **migration.note(definitions, listed.name)})
 
 
 def _entry(listed: Listed, version: Served, description: Description, definitions: Sequence[Object], imported: Mapping[str, str]) -> Entry:

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Sl
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, SCORE, read_file, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._observability.own_files import FOLDER, files_in
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.kept import Description
-from ansible_collections.slipway.platform.plugins.module_utils._score import env_file
+from ansible_collections.slipway.platform.plugins.module_utils._score import env_file, migration
 from ansible_collections.slipway.platform.plugins.module_utils._score.inputs import score_file
 from ansible_collections.slipway.platform.plugins.module_utils._score.reading import mounts
 
@@ -38,6 +38,7 @@ class Listed:
         """Read a valid service."""
         folder = self.path.parent
         names = {self.path.name, *self._named(), *(f"{FOLDER}/{path.name}" for path in files_in(folder / FOLDER) if path.is_file())}
+        names |= {migration.NOTE} if (folder / migration.NOTE).is_file() else set()
         # The lines of an envFile that score.yaml replaces may be secret, and must not be kept.
         variables = {name: env_file.written(each) for name, each in env_file.read(self.data, folder).files.items()}
         return Description(self.path.name, {name: read_file(folder / name, KEPT) for name in names} | variables)
@@ -48,7 +49,8 @@ class Listed:
             files = self.description().files
         except (SlipwayError, OSError, ValueError, LookupError, TypeError, AttributeError):
             return [other.score]
-        return sorted((name for name in {*files, *other.files} if files.get(name) != other.files.get(name)), key=lambda name: (name != other.score, name))
+        names = {*files, *other.files} - {migration.NOTE}  # no checkout has it
+        return sorted((name for name in names if files.get(name) != other.files.get(name)), key=lambda name: (name != other.score, name))
 
     def _named(self) -> Iterator[str]:
         for container in self.data["containers"].values():

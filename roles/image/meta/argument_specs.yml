@@ -39,6 +39,10 @@ argument_specs:
           licenses:
             type: str
             description: Licences of the image content, as an SPDX expression.
+          migration_files:
+            type: list
+            elements: str
+            description: Files that the service's migration depends on. The result has their digest.
       image_registry:
         type: dict
         required: true

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.twi
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Part
 from ansible_collections.slipway.platform.plugins.module_utils._door import labels
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Denied, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, needs, primaries
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, migrations, needs, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects
@@ -51,7 +51,7 @@ def read(client: Client, namespace: str, wanted: Collection[str], left_out: Coll
     deployments = primaries.serving(deployments, primaries.lookup(client, namespace))
     web = {labels.of(each)[labels.NAME]: each for each in deployments if labels.of(labels.template(each)).get(labels.COMPONENT) == "service"}
     names = with_callees(wanted, policies, web.keys() - set(left_out))
-    services = [twins.of_service(_original(client, namespace, name, web[name]), _migration(name, web[name], jobs)) for name in names]
+    services = [twins.of_service(_original(client, namespace, name, web[name]), _migration(name, web[name], jobs, deployments)) for name in names]
     settings = _settings(client, services)
     hosts = {host for each in settings.values() if (host := host_of(each))}
     servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
@@ -85,12 +85,21 @@ def _original(client: Client, namespace: str, name: str, workload: Object) -> Or
     return Original(namespace, name, labels.template(workload)["spec"], service["spec"]["ports"] if service else ())
 
 
-def _migration(name: str, workload: Object, jobs: Sequence[Object]) -> Object | None:
-    """Return the pod of the migration that the running image has passed."""
-    images = {each["image"] for each in labels.template(workload)["spec"]["containers"]}
+def _migration(name: str, workload: Object, jobs: Sequence[Object], deployments: Sequence[Object]) -> Object | None:
+    """Return the pod of the migration that the running image has passed, or that an earlier image has passed for it."""
+    images = [each["image"] for each in labels.template(workload)["spec"]["containers"]]
     own = [each for each in jobs if (labels.of(each)[labels.NAME], labels.process(labels.of(each))) == (name, "migrate") and each["status"].get("succeeded")]
-    specs = [labels.template(each)["spec"] for each in sorted(own, key=lambda each: each["metadata"]["creationTimestamp"])]
-    return next((spec for spec in reversed(specs) if spec["containers"][0]["image"] in images), None)
+    own.sort(key=lambda each: each["metadata"]["creationTimestamp"])
+    if same := [each for each in own if _image(each) in images]:
+        return dict(labels.template(same[-1])["spec"])
+    if not own or not migrations.inputs_of(own[0]) or _image(own[0]) in map(_image, deployments):  # the last: a new version in a rollout
+        return None
+    spec = labels.template(own[0])["spec"]
+    return {**spec, "containers": [spec["containers"][0] | {"image": images[0]}]}  # its own image may have left the registry
+
+
+def _image(workload: Object) -> str:
+    return str(labels.template(workload)["spec"]["containers"][0]["image"])
 
 
 def _server(client: Client, host: str) -> Original | None:

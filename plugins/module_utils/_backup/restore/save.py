@@ -12,10 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.parts imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import journal
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, LeaseLost, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.needs import Needs
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import id_of, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._rollout import migration
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
 
@@ -49,14 +49,19 @@ def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False, earl
     return points
 
 
-def migrating(revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[Part]) -> Mapping[str, list[Part]]:
-    """Return each service whose migration a release would run, with the parts that it can reach and that a released version has used."""
+def migrating(
+    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[Part], live: Sequence[Object] | None = None
+) -> Mapping[str, list[Part]]:
+    """Return each service whose migration a release would run, with the parts that it can reach and that a released version has used.
+
+    ``live``: the Jobs in the cluster. Without them, the history alone decides.
+    """
     old = history.standing(revisions)
-    used, found = Needs(tuple(old)).secrets, {}
-    for service in sorted(set(map(service_of, manifests))):
-        if job := migration.pending(old, manifests, service):
-            reached = Needs((job,)).secrets & used
-            found[service] = [part for part in parts if part.name in reached and not part.dispensable]
+    used, found = Needs(tuple(old)).secrets, dict[str, list[Part]]()
+    done = set(map(id_of, old if live is None else migrations.baseline(old, manifests, live)))
+    for job in sorted((m for m in manifests if m["kind"] == "Job" and id_of(m) not in done), key=service_of):
+        reached = Needs((job,)).secrets & used
+        found.setdefault(service_of(job), [part for part in parts if part.name in reached and not part.dispensable])
     return {service: same for service, same in found.items() if same}
 
 

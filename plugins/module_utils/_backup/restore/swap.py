@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.j
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, LeaseLost, NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 
 
@@ -83,6 +84,7 @@ class Swaps:
             if other.state == SWAPPING and other.name != swap.name and other.touches(swap.parts):
                 swap = self._supersede(other, swap)
         steps = self.each(swap.parts)
+        forgotten = migrations.forget(self.services.client, self.services.namespace, swap.services)
         swap = self._stop(swap, sorted({name for kind, part in steps if kind.stops_services for name in part.services}))
         try:
             for kind, part in steps:
@@ -91,6 +93,8 @@ class Swaps:
             stopped = ", and the services stay stopped, because they could find half of the data" if swap.stopped else ""
             raise type(error)(f"{error.message}\nNothing was deleted{stopped}. To finish, repeat this command.", **error.facts) from None
         self.services.start(swap.stopped)
+        for line in migrations.next_release(forgotten):
+            self.site.progress(line)
         if swap.returns:
             self._forget(swap.label, swap.parts)
         return self.journal.write(replace(swap, state=DONE))

@@ -15,9 +15,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.c
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.journal import Swap
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._backup.state import notes
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotReady, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
 
@@ -73,7 +75,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     site = site_of(params["site"], progress, with_store=False)
     revisions = _revisions(site) if site.kubeconfig.is_file() else []
-    wanted = save.migrating(revisions, params["release"], declared(site.results))
+    wanted = save.migrating(revisions, params["release"], declared(site.results), _jobs(site, params["release"]) if revisions else None)
     if check_mode or not wanted:
         return Saved([], bool(wanted))
     parts, serving = list({part.name: part for same in wanted.values() for part in same}.values()), history.current(revisions)
@@ -164,6 +166,12 @@ def _swapped(swaps: Swaps, swap: Swap) -> list[str]:
 def _revisions(site: Site) -> list[history.Revision]:
     namespace = site.params["services_namespace"]
     return list(history.read(Swaps.of(site).services.client, namespace, namespace))
+
+
+def _jobs(site: Site, manifests: Iterable[Object]) -> list[Object] | None:
+    """Return the Jobs of migrations, if they matter. A rebuild has just taken its data from the store, and must not wait for a point of it."""
+    store = Store.of(site.params["state"]) if any(map(migrations.inputs_of, manifests)) else None
+    return migrations.read(store.client, site.params["services_namespace"]) if store and not notes.read(store).plan else None
 
 
 def _commands(site: Site) -> Mapping[str, str]:

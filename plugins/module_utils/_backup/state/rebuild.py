@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.state.sav
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, opened, remembered
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, SlipwayError, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents, history, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._serving import checkout
@@ -174,6 +174,7 @@ class Rebuild:
         if anew and remembered(self.place.given).history == self.plan.history:
             self._store.begin_history()
         client, namespace = self._cluster.client, self.place.home.services_namespace
+        migrations.forget(client, namespace)
         running = versions(history.standing(history.read(client, namespace, namespace)))
         names = sorted({*(running if self.plan.over else ()), *(name for part in self._swapped for name in part.services)})
         if names and not self.plan.fresh:

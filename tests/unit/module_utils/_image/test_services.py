@@ -8,6 +8,7 @@ import os
 import stat
 import subprocess
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -225,3 +226,25 @@ def test_check_mode_says_what_would_be_built(fake: FakeRegistry, tmp_path: Path)
     assert fake.count() == 0
     assert not (tmp_path / "cache").exists()
     assert not (tmp_path / "records").exists()
+
+
+def test_the_digest_of_a_migration_follows_its_files_and_the_recipe_alone(fake: FakeRegistry, folder: Path) -> None:
+    def digest(*patterns: str, **more: Any) -> str:
+        one = request(fake, folder)
+        service = replace(one.services[0], migration_files=patterns or ("sql",), **more)
+        return services.ensure(replace(one, services=[service])).images["hello"].migration
+
+    (folder / "sql").mkdir()
+    (folder / ".containerignore").write_text("**/*.bak\n")
+    found = []
+    for name in ("sql/1.sql", "page.html", "sql/1.bak", "sql/2.sql", "Containerfile"):
+        (folder / name).write_text(name)
+        found.append(digest())
+    assert [found.index(each) for each in found] == [0, 0, 0, 3, 4]
+    assert digest("./sql/", "**/*.sql") == found[-1] != digest(arguments={"A": "1"})
+    with pytest.raises(InvalidInput, match=r"no file of the build matches sq, sql/1\.bak;"):
+        digest("sql", "sq", "sql/1.bak")
+    (folder / "sql/3.sql").symlink_to("../page.html")
+    linked = digest()
+    (folder / "page.html").write_text("other")
+    assert digest() != linked

@@ -205,6 +205,28 @@ def test_a_tag_of_a_deployment_names_its_description(world, stage, prod):
     assert prod.runs() == {"shop": (1, 2)}
 
 
+def test_the_digest_of_a_migration_s_files_travels_with_its_image_and_no_other(world, stage, prod):
+    def known(place):
+        jobs = [live for live in place.kube.objects.values() if live["kind"] == "Job"]
+        return [job["metadata"].get("annotations", {}).get("slipway.platform/migration-files") for job in jobs]
+
+    def control(api, path, live):
+        stand_in.ready(api, path, live)
+        live |= {"status": {"conditions": [{"type": "Complete", "status": "True"}]}} if live["kind"] == "Job" else {}
+
+    stage.kube.on_write = prod.kube.on_write = control
+    file = world.folder / "code/shop/score.yaml"
+    file.write_text(file.read_text().replace("metadata:\n", "metadata:\n  slipway: {migrate: {args: [migrate], files: [sql]}}\n"))
+    image = {"reference": stage.pods()["shop"]["containers"][0]["image"], "tag": "sha-1234567", "migration": "of-the-build"}
+    world.registry.tagged["stage/shop", "build-2"] = world.registry.tagged["stage/shop", "v1.0.0-rc.1"]
+    stage.release(stage.scope | {"purpose": "promote", "tag": "build-2"}, list(world.items.values()), {"shop": image}, {})
+    stage.verify([image["reference"]])
+    prod.promote("v1.0.0", "build-2")
+    assert (known(prod), prod.warnings, prod.site()) == (["of-the-build"], [], False)
+    other = score.render(prod.choose(prod.scope)[1], images=score.images("shop"), bindings=[], secrets=[])
+    assert "annotations" not in score.only(other, "Job")["metadata"]
+
+
 def test_a_saved_plan_covers_the_description(world, stage, prod):
     first = prod.promote("v1.0.0", "v1.0.0-rc.1", only_plan=True)
     saved = str(shutil.copy(prod.plan, world.folder / "saved.json"))

@@ -223,3 +223,15 @@ def test_only_a_pending_migration_gets_a_point_and_only_for_data_that_it_reaches
     assert save.migrating(one, first, known) == save.migrating([], first, known) == {}
     two = [*one, Revision(2, "deployed", "", second, created="2020-01-06T00:00:00Z")]
     assert [save.outran(two, "shop", MONDAY + timedelta(seconds=after)) for after in (0.5, 9)] == [True, False]
+
+
+def test_the_proof_of_a_migration_goes_before_the_data(world):
+    for name in ("shop", "blog"):
+        labels = {"app.kubernetes.io/name": name, "app.kubernetes.io/component": "migration", "applyset.kubernetes.io/part-of": "set"}
+        spec = {"template": {"metadata": {"annotations": {"slipway.platform/migration-inputs": "1"}}}}
+        job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name, "namespace": "default", "labels": labels}, "spec": spec}
+        world.api.put(f"/apis/batch/v1/namespaces/default/jobs/{name}", job)
+    copy, world.steps = world.call("backup_restore", service="shop", to="monday").name, 0
+    with pytest.raises(Killed):
+        world.call("backup_copy", name=copy, step="swap")
+    assert [path.rpartition("/")[2] for path in world.api.objects if "/jobs/" in path] == ["blog"]
