@@ -10,6 +10,7 @@ metadata:
       tests: unit
     migrate:
       args: [migrate]
+      files: [hello/migrations, hello/migrate.py, requirements.lock] # a release that changes none of these needs no migration
     startupProbe:
       httpGet: {path: /startupz, port: 8080}
     autoscaling:

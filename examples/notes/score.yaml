@@ -5,7 +5,7 @@ metadata:
   name: notes
   slipway:
     build: {tests: unit}
-    migrate: {args: [migrate]}
+    migrate: {args: [migrate], files: [migrations, requirements.lock]}
     processes:
       worker: {args: [work], settleSeconds: 5}
     cron:
