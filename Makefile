@@ -56,7 +56,7 @@ rehearse-down: machine ## remove a rehearsed environment: make rehearse-down ENV
 	@scripts/rehearse $(ENV) --down
 
 .PHONY: bench
-bench: machine ## measure the time from source code to HTTPS response and print a table
+bench: machine ## measure the time from source code to HTTPS response and print a table; ARGS=--loop for a standing environment
 	@benchmarks/path/run $(ARGS)
 
 # --- tests
