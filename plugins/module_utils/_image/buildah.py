@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _command
+from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._image import containerfile, export, machine
 from ansible_collections.slipway.platform.plugins.module_utils._image import packed as packed_layers
@@ -34,6 +34,7 @@ _DEADLINE = 1800.0
 _STEP = re.compile(r"(?:\[\d+/\d+\] )?STEP (\d+)/(\d+): (.*)")
 _DISK_NEEDED = 1 << 30
 _SHOWN_LINES = 20
+_KEPT = "localhost/slipway-kept"
 
 
 @dataclass(frozen=True)
@@ -82,32 +83,36 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
 
 
 def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, environment: Mapping[str, str], on_step: Callable[[str], None]) -> str:
-    settings = folder / "pip.conf"
-    settings.touch(mode=0o600)
     identity = folder / "image-id"
     translated, file = _translated(recipe, folder, context)
-    if "secret" in translated.text:  # pip takes half a second to start
-        settings.write_text(machine.pip_conf(machine.read_pip_settings()))
     argv = [_command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={'docker' if translated.shell else 'oci'}"]
     argv += ["--layers", "--force-rm", "--identity-label=false"]
-    argv += [f"--timestamp={recipe.source.epoch}", f"--iidfile={identity}", f"--file={file}", f"--secret=id=pip,src={settings}"]
+    argv += [f"--timestamp={recipe.source.epoch}", f"--iidfile={identity}", f"--secret=id=pip,src={_pip_conf(folder, translated)}"]
     if translated.files:
         argv.append(f"--build-context={containerfile.FILES}={folder / containerfile.FILES}")
     # The copied context contains no ignored files.
     argv.append("--ignorefile=/dev/null")
-    if recipe.stage:
-        argv.append(f"--target={recipe.stage}")
     given = folder / "auth.json"
     argv += _registry_options(access, folder, given)
     bundle = machine.bundle()
     if bundle:
         argv.append(f"--volume={bundle}:{machine.BUNDLE_INSIDE}:ro")
-    argv += [f"--build-arg={name}={value}" for name, value in sorted({**recipe.bases, **recipe.arguments}.items())]
+    arguments = {**recipe.bases, **recipe.arguments}
+    argv += [f"--build-arg={name}={value}" for name, value in sorted(arguments.items())]
     shown = _Output(recipe.name, on_step)
-    try:
+
+    def built(stage: str, *options: str) -> str:
         # buildah prints its steps to standard output, and their commands print to both.
-        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, str(context)]
+        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, f"--file={file}", *([f"--target={stage}"] if stage else []), *options, str(context)]
         _command.run(merged, deadline=_DEADLINE, env=environment, on_line=shown.take, log=folder / "build.log")
+        return identity.read_text().strip()
+
+    try:
+        if foundation := containerfile.foundation(translated.text, recipe.stage, arguments):
+            shorter = foundation.replaced_by(_kept_image(foundation, built, environment))
+            file = folder / "Containerfile"
+            file.write_text(shorter, errors="surrogateescape")
+        return built(recipe.stage)
     except CommandFailed as error:
         last = list(shown.lines)
         line = translated.line_of(shown.step.partition(": ")[2])
@@ -116,7 +121,28 @@ def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, 
         raise CommandFailed(message, step=shown.step, last_lines=last, status=error.facts.get("status")) from None
     finally:
         given.unlink(missing_ok=True)
-    return identity.read_text().strip()
+
+
+def _pip_conf(folder: Path, translated: Translated) -> Path:
+    settings = folder / "pip.conf"
+    settings.touch(mode=0o600)
+    if "secret" in translated.text:  # pip takes half a second to start
+        settings.write_text(machine.pip_conf(machine.read_pip_settings()))
+    return settings
+
+
+def _kept_image(foundation: containerfile.Foundation, built: Callable[..., str], environment: Mapping[str, str]) -> str:
+    """Return the ID of the stage's image, and build it if its inputs are new. ``built`` builds a stage, with more options.
+
+    buildah finds a cached ``COPY --from`` only by copying all files again, which takes seconds for a service's packages. Their stage's ID says the same.
+    """
+    inputs = {"base": foundation.base, "text": ascii(foundation.text), **{f"stage {name}": built(name) for name in foundation.sources}}
+    name = f"{_KEPT}:{_artifacts.key_of(inputs)}"
+    ask = [_command.find("buildah", "buildah"), "inspect", "--type=image", "--format={{.FromImageID}}", name]
+    try:
+        return _command.run(ask, deadline=_DEADLINE, env=environment).stdout.strip()
+    except CommandFailed:
+        return built(foundation.name, f"--tag={name}").removeprefix("sha256:")
 
 
 def _registry_options(access: Access, folder: Path, given: Path) -> list[str]:

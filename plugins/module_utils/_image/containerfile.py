@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
@@ -23,6 +23,10 @@ _DIRECTIVE = re.compile(r"#\s*\w+\s*=")
 _INSTRUCTION = re.compile(r"\s*([A-Za-z]+)\s+(.*)", re.DOTALL)
 _HEREDOC = re.compile(r"(?<!\S)\d*<<(-?)(['\"]?)([^\s'\"<>|&;()]+)\2(?=\s|\Z)")
 _FLAGS = re.compile(r"(?:--\S+\s+)*")
+_FROM = re.compile(r"(\S+)(?:\s+AS\s+(\S+))?", re.IGNORECASE)
+_VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)\}")
+_SETTINGS = ("", "CMD", "ENTRYPOINT", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "WORKDIR")
+"""Instructions that depend on nothing but their text and their stage. The empty word is that of comments."""
 
 
 @dataclass(frozen=True)
@@ -48,6 +52,25 @@ class Translated:
             if begin and wanted.startswith(begin):
                 return line
         return 0
+
+
+@dataclass(frozen=True)
+class Foundation:
+    """The stage on which an image is built, if its ``base``, its ``text`` and the stages in ``sources`` decide all of it.
+
+    ``before`` and ``after`` are the rest of the file.
+    """
+
+    name: str
+    base: str
+    text: str
+    sources: tuple[str, ...]
+    before: str
+    after: str
+
+    def replaced_by(self, image: str) -> str:
+        """Return the whole file, with a finished image in place of this stage."""
+        return f"{self.before}FROM {image} AS {self.name}\n{self.after}"
 
 
 @dataclass
@@ -79,6 +102,37 @@ def translate(text: str, name: str) -> Translated:
         else:
             found.append((each.line, each.raw))
     return Translated(tuple(found), files, uses_shell)
+
+
+def foundation(text: str, target: str, arguments: Mapping[str, str]) -> Foundation | None:
+    """Return the stage from which ``target``, or the last stage, starts, if it only copies from earlier stages onto a base with a digest.
+
+    ``text`` is translated. Return None for all that is less plain: such a stage is built each time.
+    """
+    found = list(_instructions(text, ""))
+    starts = [at for at, each in enumerate(found) if each.word == "FROM"]
+    heads = [match for at in starts if (match := _FROM.fullmatch(found[at].rest))]
+    names = [head[2] or "" for head in heads]
+    named = [name.lower() for name in names if name]
+    if not heads or len(heads) != len(starts) or len(set(named)) != len(named) or (target and target not in names):
+        return None
+    last = names.index(target) if target else len(names) - 1
+    if heads[last][1] not in names[:last]:
+        return None
+    number = names.index(heads[last][1])
+    begin, end, base = starts[number], starts[number + 1], heads[number][1]
+    if variable := _VARIABLE.fullmatch(base):
+        base = arguments.get(variable[1] or variable[2], "")
+    sources = [_copied_from(each) for each in found[begin + 1 : end] if each.word not in _SETTINGS]
+    if "@sha256:" not in base or not sources or not all(source and source in names[:number] for source in sources):
+        return None
+    before, own, after = ("".join(each.raw for each in part) for part in (found[:begin], found[begin:end], found[end:]))
+    return Foundation(names[number], base, own, tuple(dict.fromkeys(sources)), before, after)
+
+
+def _copied_from(each: _Instruction) -> str:
+    match = re.match(r"(?:--\S+\s+)*--from=(\S+)", each.rest) if each.word == "COPY" else None
+    return match[1] if match else ""
 
 
 def _instructions(text: str, name: str) -> Iterator[_Instruction]:

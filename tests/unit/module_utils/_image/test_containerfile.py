@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 import subprocess
+from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._image.containerfile import translate
+from ansible_collections.slipway.platform.plugins.module_utils._image.containerfile import foundation, translate
 
 PLAIN = """\
 # syntax=docker/dockerfile:1
@@ -82,3 +83,51 @@ def test_what_has_no_equivalent_is_refused_with_its_line(text: str, message: str
 )
 def test_a_step_of_buildah_has_a_line(step: str, line: int) -> None:
     assert translate(PLAIN, "D").line_of(step) == line
+
+
+PINNED = "registry/base@sha256:" + "a" * 64
+STAGED = """\
+ARG BASE
+FROM build AS packages
+RUN install
+FROM ${BASE} AS runtime
+# settings
+ENV A=1
+COPY --chown=1 --from=packages /lib /lib
+FROM runtime AS service
+COPY . /app
+"""
+
+
+def test_the_stage_below_the_image_can_be_replaced() -> None:
+    found = foundation(STAGED, "", {"BASE": PINNED})
+    assert found is not None
+    assert (found.base, found.sources) == (PINNED, ("packages",))
+    assert found.replaced_by("0123") == "ARG BASE\nFROM build AS packages\nRUN install\nFROM 0123 AS runtime\nFROM runtime AS service\nCOPY . /app\n"
+    assert foundation(STAGED + "FROM scratch\n", "service", {"BASE": PINNED}) is not None
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        *(("ENV A=1", line) for line in ("COPY a /a", "ADD a /a", "RUN date", "ARG A", "ONBUILD COPY a /a", "COPY --from=golang:1 /a /a")),
+        ("--from=packages", "--from=0"),
+        ("--from=packages", "--from=service"),
+        ("FROM ${BASE}", "FROM python:3"),
+        ("FROM ${BASE}", "FROM ${OTHER}"),
+        ("FROM ${BASE}", "FROM packages"),
+        ("FROM ${BASE}", "FROM --platform=$P ${BASE}"),
+        ("AS service", "AS Packages"),
+        ("FROM runtime", "FROM scratch"),
+    ],
+)
+def test_a_stage_with_other_inputs_is_built_each_time(old: str, new: str) -> None:
+    assert foundation(STAGED.replace(old, new), "", {"BASE": PINNED}) is None
+
+
+@pytest.mark.parametrize("sample", ["hello", "herald", "notes", "tally"])
+def test_the_samples_copy_their_packages_once(sample: str) -> None:
+    text = (Path(__file__).parents[4] / "examples" / sample / "Containerfile").read_text()
+    found = foundation(translate(text, sample).text, "", {"RUNTIME_BASE": PINNED})
+    assert found is not None
+    assert found.sources == ("packages",)

@@ -177,6 +177,36 @@ def test_a_build_that_fails_shows_its_step_and_its_last_lines(fake: FakeRegistry
     assert [path.name for path in (tmp_path / "cache" / "builds").iterdir()] == ["lock"]
 
 
+# The ID of the stage packages is its lock file. The last stage fails, and shows the file that it was built from.
+KEEPING = """#!/bin/sh
+cd "$(dirname "$0")"
+for word; do case $word in --iidfile=*) id=${word#*=} ;; --file=*) file=${word#*=} ;; --tag=*) tag=${word##*:} ;; esac; done
+case "$*" in
+  inspect*) cat "kept-${word##*:}" ;;
+  *--target=packages*) cp "$word/lock" "$id" ;;
+  *--target=runtime*) echo >> built; echo "image$(wc -l < built)" | tee "kept-$tag" > "$id" ;;
+  build*) cat "$file"; exit 1 ;;
+esac
+"""
+
+
+def test_a_kept_stage_is_built_again_only_with_other_inputs(fake: FakeRegistry, folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "bin").mkdir()
+    program(tmp_path / "bin", "buildah", KEEPING)
+    monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
+
+    def below(source: str = "a", lock: str = "a", user: str = "1", base: str = BASE) -> str:
+        stages = f"FROM scratch AS packages\nFROM $BASE AS runtime\nUSER {user}\nCOPY --from=packages /lib /lib\nFROM runtime\nCOPY app /\n"
+        for name, text in {"Containerfile": stages, "lock": lock, "app": source}.items():
+            (folder / name).write_text(text)
+        with pytest.raises(CommandFailed) as caught:
+            services.ensure(request(fake, folder, bases={"BASE": base}, check_mode=False))
+        return str(caught.value.facts["last_lines"][1].split()[1])
+
+    images = [below(), below(source="b"), below(lock="b"), below(user="2"), below(base=OTHER_BASE), below()]
+    assert images == ["image1", "image1", "image2", "image3", "image4", "image1"]
+
+
 def test_the_list_of_contents_follows_from_the_image() -> None:
     def image(scanned: str) -> dict[str, Any]:
         locator = {"referenceLocator": f"pkg:oci/hello@sha256:{scanned}"}
