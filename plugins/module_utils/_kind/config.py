@@ -25,6 +25,14 @@ WEBHOOK_MOUNT = "/etc/kubernetes/webhook"
 ZONE_LABEL = "topology.kubernetes.io/zone"
 PACKAGED_ETCD = f"{pins.PACKAGES['etcd'].version}-0"
 """The tag of Debian's etcd. kubeadm chooses etcd's options by the tag, and would assume a newer one."""
+PATCHES = {
+    f"audit/patches/{name}.json": json.dumps({"spec": {"containers": [{"name": name, "readinessProbe": {"periodSeconds": 10}}]}})
+    for name in ("etcd", "kube-apiserver", "kube-scheduler")
+}
+"""kubeadm's patches of a new control plane: path in the cluster's folder -> content. Every cluster mounts the folder of the audit policy.
+
+kubeadm has the kubelet ask these three every second whether they are ready, each time with a new connection. No traffic depends on the answer.
+"""
 
 
 @dataclass(frozen=True)
@@ -110,8 +118,9 @@ def for_creation(cluster: Cluster) -> dict[str, Any]:
             # At the usual 20 requests a second, the controllers take five seconds to start. hyperkube has these values built in.
             "controllerManager": {"extraArgs": {"kube-api-qps": "200", "kube-api-burst": "300"}},
         }
+    start = {"kind": "InitConfiguration", "apiVersion": patch["apiVersion"], "patches": {"directory": f"{AUDIT_MOUNT}/patches"}}
     whole = document(cluster)
-    return whole | {"kubeadmConfigPatches": [*whole["kubeadmConfigPatches"], json.dumps({"kind": "ClusterConfiguration", **patch})]}
+    return whole | {"kubeadmConfigPatches": [*whole["kubeadmConfigPatches"], json.dumps({"kind": "ClusterConfiguration", **patch}), json.dumps(start)]}
 
 
 def as_recorded(created: dict[str, Any]) -> dict[str, Any]:

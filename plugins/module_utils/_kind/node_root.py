@@ -178,6 +178,8 @@ def containerd_unit(text: str) -> str:
 def containerd_config(text: str, packaged: bool) -> str:
     """Adapt kind's configuration: describe registries by folders, and leave OOM scores unchanged if they may not be lowered."""
     text = text.replace("restrict_oom_score_adj = false", "restrict_oom_score_adj = true")
+    # Our nodes have no fuse-overlayfs. containerd would dial its socket a hundred times a second, which is half of its work at rest.
+    text = re.sub(r'^\[proxy_plugins\."fuse-overlayfs"\]\n(?:[ \t]+.*\n)*', "", text, flags=re.MULTILINE)
     if packaged:
         # Debian's containerd looks for CNI plugins in /usr/lib/cni, where ours is not.
         text += '\n[plugins."io.containerd.grpc.v1.cri".cni]\n  bin_dir = "/opt/cni/bin"\n'

@@ -148,6 +148,8 @@ class Work:
         _write(state / "audit" / "policy.yaml", self._request.audit_policy.read_text())
         if self._request.token_webhook:
             _write(state / "webhook" / "token-webhook.yaml", self._request.token_webhook.read_text())
+        for path, text in config.PATCHES.items():
+            _write(state / path, text)
         _write(state / "cluster.yaml", json.dumps(config.for_creation(cluster), indent=2))
         self._request.kubeconfig.unlink(missing_ok=True)
         argv = [

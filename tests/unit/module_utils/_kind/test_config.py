@@ -67,6 +67,15 @@ def test_the_kubelet_accepts_cgroup_v1_where_there_is_nothing_else(cgroup: str, 
     assert patches(replace(CLUSTER, cgroup=cgroup)).get("KubeletConfiguration", {}).get("failCgroupV1") is told
 
 
+def test_kubeadm_finds_the_patches_and_no_record_names_them() -> None:
+    created = config.for_creation(CLUSTER)
+    folder = Path(next(each["patches"]["directory"] for each in map(json.loads, created["kubeadmConfigPatches"]) if each["kind"] == "InitConfiguration"))
+    mounts = {Path(mount["containerPath"]): Path(mount["hostPath"]) for mount in created["nodes"][0]["extraMounts"]}
+    assert {(CLUSTER.state / path).parent for path in config.PATCHES} == {mounts[folder.parent] / folder.name}
+    assert config.as_recorded(created) == config.document(CLUSTER)
+    assert "InitConfiguration" not in patches(CLUSTER)  # so a cluster from before is still the same
+
+
 def test_settings_of_the_whole_machine_are_left_alone() -> None:
     assert patches(CLUSTER)["KubeProxyConfiguration"]["conntrack"] == {
         "maxPerCore": 0,

@@ -8,6 +8,7 @@ import importlib
 import json
 import os
 import tarfile
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -35,6 +36,12 @@ def test_containerd_reads_registries_from_folders(packaged: bool) -> None:
     assert ('bin_dir = "/opt/cni/bin"' in text) == packaged
     assert "restrict_oom_score_adj = true" in text
     assert 'config_path = "/etc/containerd/certs.d"' in text
+
+
+def test_containerd_dials_no_snapshotter_that_the_node_lacks() -> None:
+    kinds = '[proxy_plugins]\n# rootless\n[proxy_plugins."fuse-overlayfs"]\n  type = "snapshot"\n  address = "/run/fuse.sock"\n\n[debug]\n  level = "info"\n'
+    settings = tomllib.loads(node_root.containerd_config(kinds, packaged=True))
+    assert (settings["proxy_plugins"], settings["debug"]) == ({}, {"level": "info"})
 
 
 @pytest.mark.parametrize(
