@@ -184,7 +184,7 @@ def containerd_config(text: str, packaged: bool) -> str:
         # Debian's containerd looks for CNI plugins in /usr/lib/cni, where ours is not.
         text += '\n[plugins."io.containerd.grpc.v1.cri".cni]\n  bin_dir = "/opt/cni/bin"\n'
     else:
-        # By default, containerd 2 reads the figures of every container each second, a quarter of an idle cluster's work. They are scraped every 15 s.
+        # By default, containerd 2 reads the figures of every container each second, a quarter of an idle cluster's work. Nothing needs them so often.
         text += '\n[plugins."io.containerd.cri.v1.runtime"]\n  stats_collect_period = "15s"\n'
     return text + '\n[plugins."io.containerd.grpc.v1.cri".registry]\n  config_path = "/etc/containerd/certs.d"\n'
 

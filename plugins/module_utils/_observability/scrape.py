@@ -18,6 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._observability.in
 Config = dict[str, Any]
 
 INTERVAL = "15s"
+_NODE_INTERVAL = "30s"
+"""For each answer, a kubelet asks the runtime about every container, or writes thousands of series. It renews most figures only every 10 to 60 seconds."""
 GATEWAY_SECONDS = 5
 """Time between two readings of the gateway's metrics. A rollout notices a bad version by them."""
 GATEWAY_BUCKETS = (0.01, 0.025, 0.05, 0.1, 0.2, 0.3, 0.5, 1, 2, 5, 10)
@@ -247,7 +249,7 @@ def _node(scene: Scene, name: str, path: str, kept: str) -> Config:
     trust = {"ca_file": f"{account}/ca.crt"} if scene.verify_kubelets else {"insecure_skip_verify": True}
     more: Config = {"scheme": "https", "metrics_path": path, "tls_config": trust, "bearer_token_file": f"{account}/token"}
     more["metric_relabel_configs"] = [_select("keep", ["__name__"], kept), {"action": "drop", "if": f'{{__name__=~"container_fs_.+",device=~"{_NO_DISKS}"}}'}]
-    return _job(name, "node", _PLATFORM_LIMIT, [_copy(f"{_META}_node_name", "node")], **more)
+    return _job(name, "node", _PLATFORM_LIMIT, [_copy(f"{_META}_node_name", "node")], scrape_interval=_NODE_INTERVAL, **more)
 
 
 # -- parts of a job
