@@ -35,7 +35,8 @@ def settled(manifest: Object, live: Object, manager: str) -> bool:
 def _same(wanted: Any, live: Any, fields: dict[str, Any]) -> bool:
     owned = {key: value for key, value in fields.items() if key != "."}
     if not owned:
-        return bool(wanted == live)
+        field_ref = isinstance(wanted, dict) and wanted.keys() == {"fieldPath"}  # it is owned as a whole, with the server's default
+        return bool(wanted == live or (field_ref and live == {"apiVersion": "v1", **wanted}))
     if isinstance(wanted, dict) and isinstance(live, dict):
         return _same_map(wanted, live, owned)
     if isinstance(wanted, list) and isinstance(live, list):
@@ -47,7 +48,8 @@ def _same_map(wanted: dict[str, Any], live: dict[str, Any], owned: dict[str, Any
     present = {key: value for key, value in wanted.items() if value is not None}
     if {f"f:{key}" for key in present} != owned.keys():
         return False
-    return all(key in live and _same(value, live[key], owned[f"f:{key}"]) for key, value in present.items())
+    # The server stores no empty map, such as the data of a ConfigMap, but notes its owner.
+    return all(_same(value, live[key], owned[f"f:{key}"]) if key in live else value == owned[f"f:{key}"] == {} for key, value in present.items())
 
 
 def _same_list(wanted: list[Any], live: list[Any], owned: dict[str, Any]) -> bool:
