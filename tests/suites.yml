@@ -148,7 +148,7 @@ suites:
       - tests/unit/roles/test_registry.py
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
-    cost: 550
+    cost: 850
   unit-core:
     slow:
       - tests/unit/callback
@@ -179,7 +179,7 @@ suites:
     cost: 700
   unit-audit:
     slow: [tests/unit/module_utils/_audit]
-    cost: 45
+    cost: 100
   unit-observability:
     slow:
       - tests/unit/module_utils/_costs

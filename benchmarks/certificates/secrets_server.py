@@ -13,13 +13,13 @@ from pathlib import Path
 _CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(_CHECKOUT / "tests"), str(_CHECKOUT / "collections")]
 
-from support import kube_api, pki  # noqa: E402  the path is set above
+from support import kube_fake, pki  # noqa: E402  the path is set above
 
 
 def main(folder: Path, count: int) -> None:
     ends = datetime.now(UTC) + 80 * pki.DAY
     middle = pki.authority("Bench Intermediate", pki.authority(), ends=ends + 100 * pki.DAY)
-    with kube_api.running() as api:
+    with kube_fake.running() as api:
         for number in range(count):
             issued = pki.issue(f"h{number}.test", middle, names=[f"h{number}.test"], ends=ends)
             data = {"tls.crt": issued.pem + middle.pem, "tls.key": issued.key_pem}

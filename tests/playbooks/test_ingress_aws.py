@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from support import aws
+from support import aws, kube_fake
 from support.alb import Scene, define, scene
 from support.playbooks import HERE, ansible_playbook
 from support.roles import variable
@@ -39,7 +39,7 @@ INPUTS: dict[str, Any] = {
 
 @pytest.fixture
 def world(tmp_path: Path) -> Iterator[Scene]:
-    with aws.running() as simulated, scene(simulated, tmp_path) as made:
+    with aws.running() as simulated, scene(simulated, tmp_path, kube_fake.KubeApi()) as made:
         yield made
 
 

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from support import aws as simulated
-from support import kube_api
+from support import kube_fake
 from support.aws import Aws
 from support.eks import Account
-from support.kube_api import KubeApi
+from support.kube_fake import KubeApi
 
 from simulator.world import eks
 
@@ -60,5 +60,5 @@ class Rehearsed:
 
 @contextmanager
 def rehearsed(folder: Path) -> Iterator[Rehearsed]:
-    with simulated.running() as aws, kube_api.running() as api:
+    with simulated.running() as aws, kube_fake.running() as api:
         yield Rehearsed(aws, api, folder)

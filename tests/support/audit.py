@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster that Slipway never touched and in which every item that reads can answer holds, on the fake API server."""
+"""A cluster that Slipway never touched and in which every item that reads can answer holds."""
 
 from __future__ import annotations
 
@@ -13,12 +13,10 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._audit import people, result, run
 from ansible_collections.slipway.platform.plugins.module_utils._audit.answer import Answer, Fact, State
 from ansible_collections.slipway.platform.plugins.module_utils._audit.snapshot import Scene, Snapshot
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.admission import RULES
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, split_api_version
 from support.kube_api import KubeApi, Object
-from support.pod_security import violations
 from support.tree import CHECKOUT
 
 NOW = datetime(2026, 12, 24, 12, tzinfo=UTC)
@@ -27,7 +25,7 @@ ENFORCE, ZONE = "pod-security.kubernetes.io/enforce", "topology.kubernetes.io/zo
 
 
 class Api(KubeApi):
-    """With the list of API groups, and Pod Security for dry runs. It is its own transport, too."""
+    """Finds objects by kind and name, and is its own transport."""
 
     host = "https://cluster.example.org"
 
@@ -35,10 +33,8 @@ class Api(KubeApi):
         group, version = split_api_version(one["apiVersion"])
         known = BUILT_IN.get((group, version, one["kind"]))
         plural = known.plural if known else one["kind"].lower() + "s"
-        if not known and (served := {"name": plural, "kind": one["kind"], "namespaced": True}) not in self.served.setdefault(one["apiVersion"], []):
-            self.served[one["apiVersion"]].append(served)
         inside = "" if known and not known.namespaced else f"/namespaces/{one['metadata'].setdefault('namespace', namespace)}"
-        self.objects[f"/{'apis' if group else 'api'}/{one['apiVersion']}{inside}/{plural}/{one['metadata']['name']}"] = one
+        self.put(f"/{'apis' if group else 'api'}/{one['apiVersion']}{inside}/{plural}/{one['metadata']['name']}", one)
 
     def find(self, kind: str, name: str = "web") -> Object:
         return next(one for one in self.objects.values() if (one["kind"], one["metadata"]["name"]) == (kind, name))
@@ -49,18 +45,6 @@ class Api(KubeApi):
     def send(self, method: str, path: str, *, headers: Mapping[str, str], body: bytes | None, timeout: float) -> connect.Answer:
         status, answer = self.answer(method, path, {key.lower(): value for key, value in headers.items()}, json.loads(body or "{}"))
         return connect.Answer(status, json.dumps(answer).encode())
-
-    def _discover(self, path: str) -> tuple[int, Any] | None:
-        if path != "/apis":
-            return super()._discover(path)
-        groups = map(split_api_version, self.served)
-        return 200, {"groups": [{"name": name, "preferredVersion": {"version": version}, "versions": [{"version": version}]} for name, version in groups]}
-
-    def _apply(self, path: str, body: Object, query: dict[str, str], dry: bool) -> tuple[int, Any]:
-        labels = self.find("Namespace", body["metadata"]["namespace"])["metadata"].get("labels", {})
-        if labels.get(ENFORCE) == "restricted" and list(violations(body["spec"])):
-            return 403, {"message": f"violates PodSecurity: {', '.join(name for _, _, name in RULES)}"}
-        return super()._apply(path, body, query, dry)
 
 
 def thing(api_version: str, kind: str, name: str, metadata: Object | None = None, **fields: Any) -> Object:
@@ -82,7 +66,7 @@ def pod_spec(name: str) -> Object:
         "serviceAccountName": name,
         "containers": [container],
         "securityContext": {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}},
-        "topologySpreadConstraints": [{"topologyKey": ZONE}],
+        "topologySpreadConstraints": [{"topologyKey": ZONE, "maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}],
     }
 
 
@@ -96,7 +80,7 @@ def add_service(api: Api, name: str) -> None:
     api.add(thing("apps/v1", "ReplicaSet", f"{name}-1", {"ownerReferences": [{"kind": "Deployment", "name": name, "controller": True}]}, spec=wanted))
     for zone in "ab":
         owned = {"labels": labels, "ownerReferences": [{"kind": "ReplicaSet", "name": f"{name}-1", "controller": True}]}
-        spec = pod_spec(name) | {"nodeName": zone, "initContainers": [pod_spec(name)["containers"][0] | {"name": "linkerd-proxy"}]}
+        spec = pod_spec(name) | {"nodeName": zone, "initContainers": [pod_spec(name)["containers"][0] | {"name": "linkerd-proxy", "restartPolicy": "Always"}]}
         api.add(thing("v1", "Pod", f"{name}-1-{zone}", owned, spec=spec, status=ready))
     api.add(thing("v1", "Service", name, spec={"selector": labels}))
     api.add(thing("policy/v1", "PodDisruptionBudget", name, spec={**selector, "maxUnavailable": 1}))
@@ -109,7 +93,7 @@ def add_service(api: Api, name: str) -> None:
 def _tools(api: Api) -> None:
     for kind, name in (("DaemonSet", "fluent-bit"), *(("Deployment", name) for name in ("prometheus", "grafana", "alertmanager", "kong", "pinniped-server"))):
         spec = {"template": {"spec": {"containers": [{"name": name, "image": f"registry.invalid/tools/{name}:1.0.0"}]}}}
-        api.add(thing("apps/v1", kind, name, spec=spec, status={"readyReplicas": 1}), "tools")
+        api.add(thing("apps/v1", kind, name, spec=spec, status={"numberReady" if kind == "DaemonSet" else "readyReplicas": 1}), "tools")
     api.add(thing("v1", "ConfigMap", "board", {"labels": {"grafana_dashboard": "1"}}), "tools")
     api.add(thing("monitoring.coreos.com/v1", "PrometheusRule", "rules", spec={"groups": [{"rules": [{"alert": "Down"}]}]}))
     api.add(thing("velero.io/v1", "Schedule", "daily", spec={"template": {"includedNamespaces": ["sh*"]}}), "velero")
@@ -135,7 +119,10 @@ def careful() -> Api:
     add_service(api, "web")
     _tools(api)
     api.add(thing("networking.k8s.io/v1", "NetworkPolicy", "deny", spec={"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}))
-    rule = {"host": "shop.example.org", "http": {"paths": [{"backend": {"service": {"name": "web"}}}]}}
+    rule = {
+        "host": "shop.example.org",
+        "http": {"paths": [{"path": "/", "pathType": "Prefix", "backend": {"service": {"name": "web", "port": {"number": 80}}}}]},
+    }
     address = {"loadBalancer": {"ingress": [{"ip": "192.0.2.1"}]}}
     api.add(thing("networking.k8s.io/v1", "Ingress", "web", spec={"rules": [rule], "tls": [{"hosts": ["*.example.org"]}]}, status=address))
     listeners = [{"name": "http", "port": 80, "protocol": "HTTP"}, {"name": "https", "port": 443, "protocol": "HTTPS"}]
@@ -147,7 +134,6 @@ def careful() -> Api:
 
 def careless() -> Api:
     api = empty()
-    api.add(thing("rbac.authorization.k8s.io/v1", "ClusterRole", "cluster-admin", rules=[{"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}]))
     for one in yaml.safe_load_all((CHECKOUT / "tests/fixtures/audit/careless.yml").read_text()):
         api.add(one)
     return api

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.settings 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import ensure, store
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
-from support import kube_api
+from support import kube_fake
 
 
 def quiet(_line: str) -> None:
@@ -24,7 +24,7 @@ def quiet(_line: str) -> None:
 @dataclass
 class Site:
     project: Path
-    api: kube_api.KubeApi
+    api: kube_fake.KubeApi
     settings: dict[str, Any] = field(default_factory=lambda: {"keep": "7d"})
     facts: dict[str, Any] = field(default_factory=lambda: {"embedded": "slipway-none"})
 
@@ -61,7 +61,7 @@ class Site:
 
 @contextmanager
 def site(project: Path) -> Iterator[Site]:
-    with kube_api.running() as api:
+    with kube_fake.running() as api:
         made = Site(project, api)
         made.lose_cluster()
         yield made

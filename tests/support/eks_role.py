@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from support import kube_api
+from support import kube_fake
 from support.aws import REGION, Aws
-from support.kube_api import KubeApi
+from support.kube_fake import KubeApi
 from support.playbooks import HERE, ansible_playbook
 
 from simulator.corrections.sts import USER
@@ -109,5 +109,5 @@ class Site:
 
 @contextmanager
 def site(aws: Aws, folder: Path) -> Iterator[Site]:
-    with kube_api.running() as kube:
+    with kube_fake.running() as kube:
         yield Site(aws, kube, folder)

@@ -12,11 +12,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from support import kube_api
+from support import kube_fake
 from support.alb import define
 from support.aws import Aws
 from support.eks_role import SNAPSHOT_CLASS
-from support.kube_api import KubeApi
+from support.kube_fake import KubeApi
 from support.packages import packaged
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
@@ -152,7 +152,7 @@ class Environment:
 
 @contextmanager
 def environment(aws: Aws, folder: Path, name: str = "prod") -> Iterator[Environment]:
-    with kube_api.running(Cluster()) as kube:
+    with kube_fake.running(Cluster()) as kube:
         made = Environment(aws, kube, folder, name)
         try:
             yield made

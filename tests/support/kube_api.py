@@ -1,30 +1,35 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A small Kubernetes API server in this process: enough of it to apply sets, prune, wait and read logs against.
+"""A cluster for one test: a front to the real API server of ``kube_server`` that records requests and injects faults.
 
-Server-side apply with field owners and conflicts, merge patch, create, delete with preconditions, lists by label, field and page, dry run,
-the subresource status, discovery of definitions that were applied, container logs, refusals by namespace, and faults on demand.
-Lists of objects that have a ``name`` are merged by it; other lists are atomic.
-No admission, no validation, no controllers: a test plays controller with ``on_write``. Groups with ``example.`` in their name are served once defined.
+No kubelet and no controller runs. The front serves container logs and empties deleted namespaces; a test writes each status, as in ``on_write``.
+All clusters of a process take turns on one server. A turn gives their objects new resourceVersions, so finish with one before you use the next.
 """
 
 from __future__ import annotations
 
-import copy
 import json
-import threading
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qs, unquote, urlsplit
+from urllib.parse import parse_qs, quote, unquote, urlsplit
 
+from support.kube_server import ADMIN, DEFINITIONS, LOCK, NOBODY, Place, copied, server
 from support.serving import serving
 
 Object = dict[str, Any]
+
+_NAMESPACES = "/api/v1/namespaces"
+_OF_THE_KUBELET = ("log", "exec", "attach", "portforward", "proxy")
+_FORWARDED = ("accept", "content-type", "user-agent")
+_OF_THE_SERVER = ("uid", "creationTimestamp", "deletionTimestamp")
+_CREATED: dict[str, str] = {}
+"""The server's answers to ``put``, by request: most tests of a file begin with the same objects."""
 
 
 @dataclass
@@ -39,10 +44,11 @@ class Fault:
 
 
 class KubeApi:
-    """``objects`` by path (``/api/v1/namespaces/x/configmaps/y``); ``log``: ``METHOD path?query`` of every request.
+    """``log``: ``METHOD path?query`` of every request.
 
-    ``allows``: answers whether the user of a request, known by its headers, may do something (SelfSubjectAccessReview); None if nobody knows the user.
-    ``forbidden``: whose reading is refused, as plural and namespace (``""`` for lists of all namespaces, and for what has none).
+    ``objects``: by path (``/api/v1/namespaces/x/configmaps/y``), without the server's own. Changes to it reach etcd before the next request, unchecked.
+    ``allows``: whether the user of a SelfSubjectAccessReview, known by its headers, has all rights or none; None if nobody knows the user.
+    ``forbidden``: the lists that a user without rights asks for, as plural and namespace (``""`` for all namespaces, and for what has none).
     """
 
     def __init__(self) -> None:
@@ -53,31 +59,56 @@ class KubeApi:
         self.logs: dict[str, str] = {}
         self.faults: list[Fault] = []
         self.on_write: Callable[[KubeApi, str, Object], None] | None = None
-        self.served: dict[str, list[Object]] = {}
         self.forbidden: set[tuple[str, str]] = set()
         self.allows: Callable[[dict[str, str]], bool | None] = lambda _headers: True
         self.url = ""
-        self._pages: dict[str, str] = {}
-        self._lock = threading.RLock()
-        self._version = 0
-        self.put("/api/v1/namespaces/default", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default"}})
+        self._created: set[str] = set()
+        with LOCK:
+            self._server = server()
+        self._ensure_namespaces()
 
     # -- for tests
 
     def put(self, path: str, live: Object, manager: str = "someone", operation: str = "Update") -> Object:
-        """Store an object as ``manager`` would by ``operation``; returns it as stored."""
-        with self._lock:
-            return self._store(path, copy.deepcopy(live), manager, operation)
+        """Write ``whole(live)`` as ``manager`` would by ``operation``, and return it as stored. Its namespace and its kind come with it.
 
-    def define(self, group: str, kind: str, plural: str, namespaced: bool = False) -> None:
-        """Serve one more kind, in the version v1."""
-        spec = {"group": group, "names": {"kind": kind, "plural": plural}, "versions": [{"name": "v1"}], "scope": "Namespaced" if namespaced else "Cluster"}
-        definition = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": plural}, "spec": spec}
-        self.put(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{plural}", definition)
+        The server must accept the object. Its status, UID and times are stored as they are given.
+        """
+        place, body = Place.of(path), whole(live)
+        body["metadata"] = {"name": place.name, **({"namespace": place.namespace} if place.namespace else {}), **body.get("metadata", {})}
+        body["metadata"].pop("resourceVersion", None)
+        status, given = body.pop("status", None), {key: body["metadata"].pop(key) for key in _OF_THE_SERVER if key in body["metadata"]}
+        with LOCK:
+            self._ensure_namespaces(place.namespace)
+            if place.group not in self._server.built_in and f"{DEFINITIONS}/{place.plural}.{place.group}" not in self.objects:
+                self.define(place.group, body["kind"], place.plural, bool(place.namespace), place.version)
+            if place.plural == "pods" and path in self.objects:  # the server lets no pod change its spec
+                given = {"uid": self.objects.pop(path)["metadata"]["uid"]} | given
+            if path in self.objects:
+                stored = self._put(path, body, manager, operation)
+            else:
+                request = json.dumps([path, body, manager, operation])
+                if request not in _CREATED:
+                    _CREATED[request] = json.dumps(self._put(path, body, manager, operation))
+                stored = json.loads(_CREATED[request])
+                if path in self._created:  # otherwise it can stay in etcd from the last test
+                    stored["metadata"] |= _identity()
+                self._created.add(path)
+            stored["metadata"] |= given
+            self.objects[path] = stored if status is None else stored | {"status": status}
+            if self.on_write:
+                self.on_write(self, path, self.objects[path])
+            return copied(self.objects.get(path, stored))
+
+    def define(self, group: str, kind: str, plural: str, namespaced: bool = False, version: str = "v1") -> None:
+        """Serve one more kind, with any fields."""
+        made = definition(group, kind, plural, namespaced, version)
+        self.put(f"{DEFINITIONS}/{made['metadata']['name']}", made)
 
     def forget_pages(self) -> None:
-        """From now on no list that has begun can go on, as after etcd was compacted."""
-        self._pages.clear()
+        """Compact etcd, so that no list that has begun can go on."""
+        with LOCK:
+            self._server.compact()
 
     def writes(self) -> list[str]:
         return [line for line in self.log if not line.startswith("GET") and "dryRun" not in line and not line.endswith("accessreviews")]
@@ -99,9 +130,7 @@ class KubeApi:
     # -- requests
 
     def answer(self, method: str, target: str, headers: dict[str, str], body: Object) -> tuple[int, Any]:
-        url = urlsplit(target)
-        query = {key: values[0] for key, values in parse_qs(url.query).items()}
-        with self._lock:
+        with LOCK:
             self.log.append(f"{method} {target}")
             self.bodies.append(body)
             self.headers.append(headers)
@@ -109,277 +138,160 @@ class KubeApi:
             if fault:
                 fault.times -= 1
                 return fault.status, fault.body
-            return self._dispatch(method, unquote(url.path), query, headers, body)
+            url = urlsplit(target)
+            path = unquote(url.path)
+            place = Place.of(path)
+            if place.subresource in _OF_THE_KUBELET:
+                return (200, self.logs[path]) if path in self.logs else (404, {"kind": "Status", "reason": "NotFound", "message": "no kubelet answers"})
+            self._take_turn(writes=method != "GET")
+            sent = {key: headers[key] for key in _FORWARDED if key in headers}
+            if method == "GET":
+                return self._server.read(target, sent, NOBODY if not place.name and (place.plural, place.namespace) in self.forbidden else ADMIN)
+            user = {True: ADMIN, False: NOBODY, None: "a stranger"}[self.allows(headers)] if place.plural == "selfsubjectaccessreviews" else ADMIN
+            status, answer = self._server.request(method, target, body, sent, user)
+            if status >= 300 or place.plural.endswith("reviews") or "dryRun" in parse_qs(url.query) or body.get("dryRun"):
+                return status, answer
+            if place.subresource or method == "DELETE":
+                path = path.removesuffix(f"/{place.subresource}") if place.subresource else path
+                live = self._read(path)
+            else:
+                path, live = f"{path}/{answer['metadata']['name']}" if method == "POST" else path, copied(answer)
+                if "deletionTimestamp" in live["metadata"]:  # it has gone if this took its last finalizer
+                    live = self._read(path)
+            live = self._note(path, live)
+            if live and method == "DELETE" and place.plural == "pods" and not live["metadata"].get("finalizers"):
+                self.objects.pop(path, None)  # as its kubelet would
+            if live and method != "DELETE" and self.on_write:
+                self.on_write(self, path, live)
+            return status, answer
 
-    def _dispatch(self, method: str, path: str, query: dict[str, str], headers: dict[str, str], body: Object) -> tuple[int, Any]:
-        if path.endswith("/log"):
-            return (200, self.logs[path]) if path in self.logs else _status(404, "NotFound", "no log")
-        discovered = self._discover(path) if method == "GET" else None
-        if discovered:
-            return discovered
-        dry = query.get("dryRun") == "All" or "All" in body.get("dryRun", [])
-        if method == "GET":
-            return (200, self.objects[path]) if path in self.objects else self._list(path, query)
-        if path.endswith("/selfsubjectreviews"):
-            return 201, {**body, "status": {"userInfo": {"username": "test"}}}
-        if path.endswith("/selfsubjectaccessreviews"):
-            allowed = self.allows(headers)
-            return _status(401, "Unauthorized", "Unauthorized") if allowed is None else (201, {**body, "status": {"allowed": allowed}})
-        if method == "POST":
-            path = f"{path}/{body['metadata']['name']}"
-            if path in self.objects:
-                return _status(409, "AlreadyExists", "already exists")
-        missing = self._namespace_missing(path)
-        if missing:
-            return missing
-        if method == "DELETE":
-            return self._delete(path, body, dry)
-        if "apply-patch" in headers.get("content-type", ""):
-            return self._apply(path, body, query, dry)
-        if path.endswith("/scale"):
-            path = path.removesuffix("/scale")
-            return 200, self._store(path, _merge(copy.deepcopy(self.objects[path]), body), query.get("fieldManager", "someone"), "Update")
-        if path.endswith("/status"):  # nothing but the status is written there
-            path, body = path.removesuffix("/status"), {"status": body["status"]}
-        if method != "POST" and (seen := body.get("metadata", {}).get("resourceVersion")):
-            if path not in self.objects:
-                return _status(404, "NotFound", "not found")
-            if seen != self.objects[path]["metadata"].get("resourceVersion"):
-                return _status(409, "Conflict", "the object has been modified")
-        live = body if method in ("POST", "PUT") else _merge(copy.deepcopy(self.objects[path]), body)
-        return (201 if method == "POST" else 200), self._store(path, live, query.get("fieldManager", "someone"), "Update", dry)
-
-    def _discover(self, path: str) -> tuple[int, Any] | None:
-        parts = path.strip("/").split("/")
-        if parts[0] != "apis" or len(parts) > 3 or len(parts) == 1:
-            return None
-        if len(parts) == 2:
-            versions = [name.partition("/")[2] for name in self.served if name.startswith(f"{parts[1]}/")]
-            return (200, {"preferredVersion": {"version": versions[0]}}) if versions else _status(404, "NotFound", "not found")
-        resources = self.served.get("/".join(parts[1:]))
-        return (200, {"resources": resources}) if resources else _status(404, "NotFound", "not found")
-
-    def _list(self, path: str, query: dict[str, str]) -> tuple[int, Any]:
-        parts = path.strip("/").split("/")
-        place = parts[2:] if parts[0] == "api" else parts[3:]
-        if len(place) % 2 == 0:  # plural/name or namespaces/x/plural/name: one object, and it is not there
-            return _status(404, "NotFound", f'{place[-2]} "{place[-1]}" not found')
-        root, scope, plural = "/" + "/".join(parts[: len(parts) - len(place)]), path.rpartition("/")[0], place[-1]
-        if (plural, place[1] if len(place) == 3 else "") in self.forbidden:
-            return _status(403, "Forbidden", f'{plural} is forbidden: User "test" cannot list resource "{plural}"')
-        found = [
-            (where, item)
-            for where, item in sorted(self.objects.items())
-            if where.startswith(f"{root}/") and where.rsplit("/", 2)[-2] == plural and (len(place) == 1 or where.startswith(f"{scope}/"))
-        ]
-        named = [(where, item) for where, item in found if _labelled(item, query) and _selected(item, query)]
-        return self._page(named, query)
-
-    def _page(self, named: list[tuple[str, Object]], query: dict[str, str]) -> tuple[int, Any]:
-        """A list of at most ``limit``, with a token for the rest; 410 for a token that is not known (any more)."""
-        metadata: Object = {}
-        if "continue" in query:
-            if self._pages.get(query["continue"], "") == "":
-                return _status(410, "Expired", "The provided continue parameter is too old")
-            named = [(where, item) for where, item in named if where > self._pages[query["continue"]]]
-        limit = int(query.get("limit", "0")) or len(named)
-        if len(named) > limit:
-            metadata = {"continue": str(uuid.uuid4()), "remainingItemCount": len(named) - limit}
-            self._pages[metadata["continue"]] = named[limit - 1][0]
-        items = [{key: value for key, value in item.items() if key not in ("apiVersion", "kind")} for _, item in named[:limit]]
-        return 200, copy.deepcopy({"items": items, "metadata": metadata})
-
-    def _namespace_missing(self, path: str) -> tuple[int, Any] | None:
-        _, found, rest = path.partition("/namespaces/")
-        namespace, _, below = rest.partition("/")
-        if found and below and namespace != "kube-system" and f"/api/v1/namespaces/{namespace}" not in self.objects:
-            return _status(404, "NotFound", f'namespaces "{namespace}" not found')
-        return None
-
-    def _delete(self, path: str, body: Object, dry: bool) -> tuple[int, Any]:
-        live = self.objects.get(path)
-        if live is None:
-            return _status(404, "NotFound", "not found")
-        uid = body.get("preconditions", {}).get("uid")
-        if uid and uid != live["metadata"]["uid"]:
-            return _status(409, "Conflict", "uid differs")
-        if not dry:
-            del self.objects[path]
-        return 200, {"status": "Success"}
-
-    def _apply(self, path: str, body: Object, query: dict[str, str], dry: bool) -> tuple[int, Any]:
-        manager, live = query["fieldManager"], copy.deepcopy(self.objects.get(path))
-        group_version = body["apiVersion"]
-        if "example." in group_version and group_version not in self.served:
-            return _status(404, "NotFound", "the server could not find the requested resource")
-        fields = _fields(_owned(body))
-        entries = (live or {}).get("metadata", {}).get("managedFields", [])
-        others = [e for e in entries if (e["manager"], e["operation"]) != (manager, "Apply")]
-        if live and query.get("force") != "true":
-            taken = [(e["manager"], leaf) for e in others for leaf in _leaves(e["fieldsV1"]) & _leaves(fields)]
-            clashes = [(who, leaf) for who, leaf in taken if _at(live, leaf) != _at(body, leaf)]
-            if clashes:
-                causes = [
-                    {"reason": "FieldManagerConflict", "message": f'conflict with "{who}" using v1', "field": "".join(f".{k[2:]}" for k in leaf)}
-                    for who, leaf in clashes
-                ]
-                return _status(409, "Conflict", "Apply failed with conflicts", causes)
-        old = next((e["fieldsV1"] for e in entries if e["manager"] == manager and e["operation"] == "Apply"), {})
-        result = _merge_apply(live or {}, copy.deepcopy(body))
-        shared = {leaf for e in others for leaf in _leaves(e["fieldsV1"])}
-        for leaf in sorted(_leaves(old) - _leaves(fields) - shared, key=lambda leaf: leaf[-1] == "f:name"):  # an item is found by its name
-            _remove(result, leaf)
-        return (200 if live else 201), self._store(path, result, manager, "Apply", dry, fields)
-
-    def _store(self, path: str, live: Object, manager: str, operation: str, dry: bool = False, fields: Object | None = None) -> Object:
-        self._version += 1
-        old = self.objects.get(path, {}).get("metadata", {})
-        metadata = live.setdefault("metadata", {})
-        others = [e for e in old.get("managedFields", []) if (e["manager"], e["operation"]) != (manager, operation)]
-        if operation == "Update" and fields is None:
-            changed = {leaf for leaf in _leaves(_fields(_owned(live))) if _at(live, leaf) != _at(self.objects.get(path, {}), leaf)}
-            fields = _tree(changed)
-            others = [e | {"fieldsV1": _tree(_leaves(e["fieldsV1"]) - changed)} for e in others]
-        entry = {"manager": manager, "operation": operation, "apiVersion": live["apiVersion"], "fieldsV1": fields}
-        metadata["managedFields"] = [*others, entry] if fields else others
-        metadata.setdefault("uid", old.get("uid", str(uuid.uuid4())))
-        metadata.setdefault("creationTimestamp", old.get("creationTimestamp", "2026-11-21T12:00:00Z"))
-        spec_changed = live.get("spec") != self.objects.get(path, {}).get("spec")
-        metadata["generation"] = old.get("generation", 0) + (1 if spec_changed else 0)
-        metadata["resourceVersion"] = str(self._version)
-        if dry:
-            return live
-        self.objects[path] = live
-        if live["kind"] == "CustomResourceDefinition":
-            self._serve(live)
-        if live["kind"] == "Namespace":
-            live.setdefault("status", {"phase": "Active"})
-        if self.on_write:
-            self.on_write(self, path, live)
-        return copy.deepcopy(live)
-
-    def _serve(self, definition: Object) -> None:
-        spec = definition["spec"]
-        definition["status"] = {"conditions": [{"type": "Established", "status": "True"}]}
-        for version in spec["versions"]:
-            names = {"name": spec["names"]["plural"], "kind": spec["names"]["kind"], "namespaced": spec["scope"] == "Namespaced"}
-            self.served.setdefault(f"{spec['group']}/{version['name']}", []).append(names)
-
-
-def _labelled(item: Object, query: dict[str, str]) -> bool:
-    """By labels that have a value (``key=value``) or only are there (``key``)."""
-    labels = item["metadata"].get("labels") or {}
-    asked = [part.partition("=") for part in query.get("labelSelector", "").split(",") if part]
-    return all(key in labels and (not equals or labels[key] == value) for key, equals, value in asked)
-
-
-def _selected(item: Object, query: dict[str, str]) -> bool:
-    """Whether an object fits ``fieldSelector``: ``type=x``, ``type!=x`` and ``metadata.name=x``, joined by commas."""
-    for part in query.get("fieldSelector", "").split(","):
-        field, operator, value = part.replace("==", "=").partition("!=" if "!=" in part else "=")
-        above, _, name = field.rpartition(".")
-        actual = (item.get(above, {}) if above else item).get(name, "")
-        if operator and (actual == value) != (operator == "="):
-            return False
-    return True
-
-
-def _status(code: int, reason: str, message: str, causes: list[Object] | None = None) -> tuple[int, Object]:
-    details = {"details": {"causes": causes}} if causes else {}
-    return code, {"kind": "Status", "status": "Failure", "reason": reason, "message": message, "code": code, **details}
-
-
-# -- fields and their owners: FieldsV1, with lists of named objects merged by name and other lists atomic
-
-
-def _owned(manifest: Object) -> Object:
-    metadata = {key: value for key, value in manifest.get("metadata", {}).items() if key in ("labels", "annotations")}
-    return {key: value for key, value in manifest.items() if key not in ("apiVersion", "kind", "metadata", "status")} | (
-        {"metadata": metadata} if metadata else {}
-    )
-
-
-def _named(value: Any) -> bool:
-    return isinstance(value, list) and bool(value) and all(isinstance(item, dict) and "name" in item for item in value)
-
-
-def _fields(value: Any) -> Object:
-    if isinstance(value, dict):
-        return {f"f:{key}": _fields(item) for key, item in value.items()}
-    if _named(value):
-        return {"k:" + json.dumps({"name": item["name"]}, separators=(",", ":")): {".": {}, **_fields(item)} for item in value}
-    return {}
-
-
-def _leaves(fields: Object, prefix: tuple[str, ...] = ()) -> set[tuple[str, ...]]:
-    below = {key: value for key, value in fields.items() if key != "."}
-    if not below:
-        return {prefix} if prefix else set()
-    return {leaf for key, value in below.items() for leaf in _leaves(value, (*prefix, key))}
-
-
-def _tree(leaves: set[tuple[str, ...]]) -> Object:
-    tree: Object = {}
-    for leaf in leaves:
-        place = tree
-        for key in leaf:
-            place = place.setdefault(key, {})
-    return tree
-
-
-def _step(value: Any, key: str) -> Any:
-    if key.startswith("k:"):
-        name = json.loads(key[2:])["name"]
-        return next((item for item in value or [] if item.get("name") == name), None)
-    return value.get(key[2:]) if isinstance(value, dict) else None
-
-
-def _at(value: Any, leaf: tuple[str, ...]) -> Any:
-    for key in leaf:
-        value = _step(value, key)
-    return value
-
-
-def _remove(value: Any, leaf: tuple[str, ...]) -> None:
-    inner = _step(value, leaf[0])
-    if len(leaf) == 1:
-        if isinstance(value, dict):
-            value.pop(leaf[0][2:], None)
-    elif isinstance(value, list) and leaf[1:] == ("f:name",):
-        value[:] = [item for item in value if item is not inner]
-    else:
-        _remove(inner, leaf[1:])
-
-
-def _merge_apply(live: Any, wanted: Any) -> Any:
-    if isinstance(live, dict) and isinstance(wanted, dict):
-        return {**live, **{key: _merge_apply(live.get(key), value) for key, value in wanted.items()}}
-    if _named(live) and _named(wanted):
-        names = [item["name"] for item in wanted]
-        kept = [item for item in live if item["name"] not in names]
-        return kept + [_merge_apply(next((i for i in live if i["name"] == item["name"]), {}), item) for item in wanted]
-    return wanted
-
-
-def _merge(live: Any, patch: Any) -> Any:
-    """JSON merge patch (RFC 7386)."""
-    if not isinstance(patch, dict):
-        return patch
-    merged = dict(live) if isinstance(live, dict) else {}
-    for key, value in patch.items():
-        if value is None:
-            merged.pop(key, None)
+    def _put(self, path: str, body: Object, manager: str, operation: str) -> Object:
+        self._take_turn(writes=True)
+        target, query = quote(path), f"?fieldManager={quote(manager)}&fieldValidation=Strict"
+        if operation == "Apply":
+            status, answer = self._server.request("PATCH", f"{target}{query}&force=true", body, {"content-type": "application/apply-patch+yaml"})
+        elif path in self.objects:
+            status = 409
+            while status == 409:  # the server itself writes the status of definitions and API services
+                body["metadata"]["resourceVersion"] = self._read(path)["metadata"]["resourceVersion"]
+                status, answer = self._server.request("PUT", target + query, body)
         else:
-            merged[key] = _merge(merged.get(key), value)
-    return merged
+            status, answer = self._server.request("POST", target.rpartition("/")[0] + query, body)
+        assert status < 300, f"the API server refuses the test's {path}: {answer['message'] if isinstance(answer, dict) else answer}"
+        return self._note(path, answer)
+
+    def _read(self, path: str) -> Object:
+        status, answer = self._server.request("GET", quote(path))
+        assert status in (200, 404), answer
+        return dict(answer) if status == 200 else {}
+
+    def _note(self, path: str, live: Object) -> Object:
+        """Bring ``objects`` up to date with a write. The server goes on working on a definition after its answer, so wait for that."""
+        if path.startswith(DEFINITIONS) and "deletionTimestamp" in live.get("metadata", {}):
+            self._server.until(f"delete {path}", lambda: not self._read(path))
+            live = {}
+        self._server.note(path, live)
+        if live and path.startswith(DEFINITIONS):
+            live = self._read(path)
+            self._server.note(path, live)
+            for condition in live["status"]["conditions"]:  # for its first five seconds, each creation of its kind would take two
+                condition["lastTransitionTime"] = "2026-01-01T00:00:00Z"
+        if live:
+            self.objects[path] = live
+        else:
+            self.objects.pop(path, None)
+        self._empty_namespaces()
+        return live
+
+    def _empty_namespaces(self) -> None:
+        """Do the work of the namespace controller, which would wait five seconds first. Finalizers hold an object and its namespace."""
+        for path, one in list(self.objects.items()):
+            if one["kind"] == "Namespace" and "deletionTimestamp" in one["metadata"]:
+                inside = [each for each in self.objects if Place.of(each).namespace == one["metadata"]["name"]]
+                held = [each for each in (path, *inside) if self.objects[each]["metadata"].get("finalizers")]
+                for each in held:
+                    self.objects[each]["metadata"].setdefault("deletionTimestamp", one["metadata"]["deletionTimestamp"])
+                for each in {*inside, *([] if held else [path])} - {*held}:
+                    del self.objects[each]
+
+    def _take_turn(self, writes: bool) -> None:
+        self._ensure_namespaces()
+        self._server.hold(self.objects)
+        if writes:
+            self._server.await_admission()
+
+    def _ensure_namespaces(self, *more: str) -> None:
+        """The server would create the first two again within a minute."""
+        for name in filter(None, ("default", "kube-system", *more)):
+            if f"{_NAMESPACES}/{name}" not in self.objects:
+                metadata = {"name": name, "labels": {"kubernetes.io/metadata.name": name}, **_identity()}
+                rest = {"spec": {"finalizers": ["kubernetes"]}, "status": {"phase": "Active"}}
+                self.objects[f"{_NAMESPACES}/{name}"] = {"apiVersion": "v1", "kind": "Namespace", "metadata": metadata, **rest}
 
 
-# -- the server
+def _identity() -> Object:
+    return {"uid": str(uuid.uuid4()), "creationTimestamp": f"{datetime.now(UTC):%Y-%m-%dT%H:%M:%SZ}"}
+
+
+def definition(group: str, kind: str, plural: str, namespaced: bool = False, version: str = "v1") -> Object:
+    """Return the CustomResourceDefinition of a kind with any fields."""
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    versions = [{"name": version, "served": True, "storage": True, "schema": schema, "subresources": {"status": {}}}]
+    spec = {"group": group, "names": {"kind": kind, "plural": plural}, "versions": versions, "scope": "Namespaced" if namespaced else "Cluster"}
+    approval = {"annotations": {"api-approved.kubernetes.io": "unapproved, for tests"}} if group.endswith(".k8s.io") else {}
+    return {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": f"{plural}.{group}", **approval}, "spec": spec}
+
+
+def whole(sketch: Object) -> Object:
+    """Return a copy with the fields that the server requires and the sketch leaves out, so that a test shows only those that matter to it."""
+    made = copied(sketch)
+    kind, name = made["kind"], made.get("metadata", {}).get("name", "main")
+    for owner in made.get("metadata", {}).get("ownerReferences", []):
+        _fill(owner, apiVersion="apps/v1", kind="ReplicaSet", name="owner", uid="of-the-owner")
+    if kind in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"):
+        spec = made.setdefault("spec", {})
+        metadata = spec.setdefault("template", {}).setdefault("metadata", {})
+        selector = spec.setdefault("selector", {"matchLabels": dict(metadata.get("labels") or {"app": name})})
+        _fill(metadata.setdefault("labels", {}), **selector.get("matchLabels", {}))
+        _pod(spec["template"])
+    elif kind in ("Job", "CronJob"):
+        job = made if kind == "Job" else _fill(made.setdefault("spec", {}), schedule="0 3 * * *", jobTemplate={})["jobTemplate"]
+        _fill(_pod(job.setdefault("spec", {}).setdefault("template", {})), restartPolicy="Never")
+    elif kind == "Pod":
+        _pod(made)
+    elif kind == "Service":
+        _fill(made.setdefault("spec", {}), ports=[{"port": 80}])
+    elif kind == "PersistentVolumeClaim":
+        _fill(made.setdefault("spec", {}), accessModes=["ReadWriteOnce"], resources={"requests": {"storage": "1Gi"}})
+    elif kind == "PersistentVolume":
+        _fill(made.setdefault("spec", {}), accessModes=["ReadWriteOnce"], capacity={"storage": "1Gi"}, csi={"driver": "example.com", "volumeHandle": name})
+    elif kind == "HorizontalPodAutoscaler":
+        spec = _fill(made.setdefault("spec", {}), maxReplicas=10, scaleTargetRef={})
+        _fill(spec["scaleTargetRef"], apiVersion="apps/v1", kind="Deployment", name=name)
+    elif kind == "EndpointSlice":
+        _fill(made, addressType="IPv4")
+    elif kind == "StorageClass":
+        _fill(made, provisioner="example.com/disks")
+    return made
+
+
+def _pod(template: Object) -> Object:
+    spec = _fill(template.setdefault("spec", {}), containers=[{}])
+    for number, container in enumerate([*spec["containers"], *spec.get("initContainers", [])]):
+        _fill(container, name=f"main{number or ''}", image="image")
+    for number, volume in enumerate(spec.get("volumes", [])):
+        _fill(volume, name=f"volume{number}")
+    return spec
+
+
+def _fill(given: Object, /, **defaults: Any) -> Object:
+    given.update({key: value for key, value in defaults.items() if key not in given})
+    return given
 
 
 @contextmanager
 def running(api: KubeApi | None = None) -> Iterator[KubeApi]:
-    """The API server on a free port of 127.0.0.1."""
+    """The front on a free port of 127.0.0.1."""
     api = api or KubeApi()
 
     class Handler(BaseHTTPRequestHandler):

@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._sign import atta
 from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
 from ansible_collections.slipway.platform.plugins.module_utils._sign.statement import PAYLOAD_TYPE, Statement, Subject, encode
 from cryptography.hazmat.primitives.asymmetric import ec
-from support.kube_api import KubeApi, running
+from support.kube_fake import KubeApi, running
 from support.registry import FakeRegistry, serve
 
 CI = KeyFile("ci", ec.generate_private_key(ec.SECP256R1()))

@@ -13,5 +13,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ti
 _CACHE = _artifacts.cache_dir()  # before a test moves the cache
 
 
-def packaged(name: str) -> Path:
-    return fetch.program(name, _CACHE, Ticker(print))
+def packaged(name: str, program: str = "") -> Path:
+    """Return a program of a package; by default the one that has the package's name."""
+    return fetch.program(name, _CACHE, Ticker(print)).with_name(program or name)

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
-from support import actions, kube_api, tls
+from support import actions, kube_fake, tls
 from support.playbooks import ansible_playbook
 from support.registry import serve
 from support.tree import CHECKOUT
@@ -123,6 +123,6 @@ class Prod:
 
 @contextmanager
 def running_prod(tmp_path):
-    with kube_api.running() as kube, serve() as registry, tls.front(registry.port, tmp_path) as (host, ca_file):
+    with kube_fake.running() as kube, serve() as registry, tls.front(registry.port, tmp_path) as (host, ca_file):
         kube.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
         yield Prod(tmp_path, kube, registry, host, ca_file)

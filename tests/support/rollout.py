@@ -95,7 +95,7 @@ class Town:
 
     def __post_init__(self):
         self.api.on_write = self._control
-        self.api.served["gateway.networking.k8s.io/v1"] = [{"kind": "HTTPRoute", "name": "httproutes", "namespaced": True}]
+        self.api.define("gateway.networking.k8s.io", "HTTPRoute", "httproutes", namespaced=True)
 
     def client(self):
         transport = connect(self.api.kubeconfig(self.folder))
@@ -224,7 +224,11 @@ class Town:
 
     def _pod(self, api, deployment):
         name, template = f"{deployment['metadata']['name']}-1", deployment["spec"]["template"]
-        container = {"name": "web", "restartCount": int(bool(self.ended)), "lastState": {"terminated": {"finishedAt": self.ended, "reason": self.cause}}}
+        container = {
+            "name": "web",
+            "restartCount": int(bool(self.ended)),
+            "lastState": {"terminated": {"finishedAt": self.ended or None, "reason": self.cause}},
+        }
         ready = {"conditions": [{"type": "Ready", "status": str(deployment["metadata"]["name"] not in self.sick)}], "containerStatuses": [container]}
         metadata = {"name": name, "namespace": "hello", "labels": template["metadata"]["labels"]}
         api.put(f"/api/v1/namespaces/hello/pods/{name}", {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": template["spec"], "status": ready})

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An environment on the stand-in for the API server, whose pods follow their workloads at once."""
+"""An environment on an API server without nodes, whose pods follow their workloads at once."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect impo
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._sleep.steps import Sleeper
 from ansible_collections.slipway.platform.plugins.module_utils._sleep.switches import Scope
-from support.kube_api import KubeApi
+from support.kube_api import KubeApi, whole
 
 EVENING = datetime(2026, 12, 1, 19, 7, tzinfo=UTC)
 OURS, OF_A_ROLE = {"app.kubernetes.io/managed-by": "slipway"}, {"applyset.kubernetes.io/part-of": "a-set"}
@@ -83,4 +83,4 @@ class Cluster:
             api.objects.pop(pod, None)
             if pods:
                 metadata = {"name": name, "namespace": namespace, "labels": {"app": name}}
-                api.objects[pod] = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {}, "status": {"phase": "Running"}}
+                api.objects[pod] = whole({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "status": {"phase": "Running"}})

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from support.kube_api import KubeApi
+from support.kube_api import KubeApi, whole
 from support.registry import FakeRegistry
 
 STORED = Path(__file__).resolve().parent.parent / "fixtures/stored"
@@ -30,8 +30,11 @@ def unpack(files: Mapping[str, str], folder: Path) -> Path:
 
 
 def cluster(api: KubeApi, name: str) -> None:
-    """Give the cluster these objects, by path."""
-    api.objects.update(read(name))
+    """Give the cluster these objects, by path. A stand-in stored them, and left out fields that a real server has."""
+    for path, one in read(name).items():
+        for entry in one["metadata"]["managedFields"]:
+            entry["fieldsType"] = "FieldsV1"
+        api.objects[path] = whole(one)
 
 
 def registry(fake: FakeRegistry, name: str) -> None:

@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import from_object
-from support import kube_api, vault
+from support import kube_fake, vault
 from support.actions import run
 
 SESSION = [{"name": "session"}]
@@ -20,7 +20,7 @@ SESSION = [{"name": "session"}]
 @dataclass
 class Shop:
     server: vault.Server
-    api: kube_api.KubeApi
+    api: kube_fake.KubeApi
     folder: Path
     path: str
     more: dict[str, Any] = field(default_factory=dict)

@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 import yaml
 from cryptography import x509
-from support import acme, kube_api
+from support import acme, kube_fake
 from support.actions import run
-from support.kube_api import KubeApi
+from support.kube_fake import KubeApi
 from support.playbooks import HERE, ansible_playbook
 from support.tls_zoo import Cage, context
 from support.tree import CHECKOUT, load_yaml
@@ -140,7 +140,7 @@ def pebble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[acme.Pebble]:
 
 @pytest.fixture
 def environment(pebble: acme.Pebble, tmp_path: Path) -> Iterator[Environment]:
-    with kube_api.running() as kube:
+    with kube_fake.running() as kube:
         made = Environment(pebble, kube, tmp_path)
         made.order()
         with made.cage.open():

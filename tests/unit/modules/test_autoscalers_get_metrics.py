@@ -53,14 +53,17 @@ def services(**item):
 
 
 def add_autoscaler(api, namespace="charts", metric="Resource"):
+    source = {"name": "cpu"} if metric == "Resource" else {"metric": {"name": "queue"}}
+    wanted = {"type": metric, metric.lower(): {**source, "target": {"type": "AverageValue", "averageValue": "1"}}}
     live = {"apiVersion": "autoscaling/v2", "kind": "HorizontalPodAutoscaler", "metadata": {"name": "web", "namespace": namespace}}
-    api.put(f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/web", live | {"spec": {"metrics": [{"type": metric}]}})
+    api.put(f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers/web", live | {"spec": {"metrics": [wanted]}})
 
 
 def add_server(api, owner="observability"):
     service = {"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": "v1beta1.metrics.k8s.io"}}
+    service["spec"] = {"group": "metrics.k8s.io", "version": "v1beta1", "groupPriorityMinimum": 100, "versionPriority": 100}  # a definition stands for its pods
     api.put("/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io", ApplySet(owner, "observability").member(service))
-    api.served["metrics.k8s.io/v1beta1"] = [{"name": "pods", "kind": "PodMetrics", "namespaced": True}]
+    api.define("metrics.k8s.io", "PodMetrics", "pods", namespaced=True, version="v1beta1")
 
 
 def test_the_decision_reads_services_cluster_and_cache(api, tmp_path):

@@ -62,7 +62,8 @@ def team(tmp_path):
     store = loki.Loki(PASSWORD)
     with kube_api.running() as api, serving(Handler) as url, serving(store.handler()) as pushed:
         plurals = {"ServiceMonitor": "servicemonitors", "PodMonitor": "podmonitors", "PrometheusRule": "prometheusrules", "Prometheus": "prometheuses"}
-        api.served[API] = [{"kind": kind, "name": name, "namespaced": True} for kind, name in plurals.items()]
+        for kind, plural in plurals.items():
+            api.define("monitoring.coreos.com", kind, plural, namespaced=True)
         api.put(f"/apis/{API}/namespaces/monitoring/prometheuses/kps", prometheus(CHART))
         secret = {"metadata": {"name": "loki", "namespace": "slipway-secrets"}, "data": {"value": base64.b64encode(PASSWORD.encode()).decode()}}
         api.put("/api/v1/namespaces/slipway-secrets/secrets/loki", {"apiVersion": "v1", "kind": "Secret", **secret})
@@ -87,7 +88,8 @@ def test_the_result_leads_rollouts_and_evidence_to_the_stack(team):
 
 
 def test_all_obstacles_are_named_at_once(team):
-    del team.api.served[API]
+    for path in [path for path in team.api.objects if "monitoring.coreos.com" in path]:
+        del team.api.objects[path]
     team.store.password, team.lacks = "another", "up"
     with silent_port() as port:
         message = team.check(otlp={"url": f"http://127.0.0.1:{port}"}, grafana={"namespace": "grafana"})["msg"]

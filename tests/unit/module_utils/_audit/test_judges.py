@@ -52,7 +52,7 @@ FAULTS: list[tuple[str, str, Callable[[Api], object]]] = [
     ("network-policies", "Deployment shop/web", spec("NetworkPolicy", "deny", policyTypes=["Ingress"])),
     ("network-policies", "Deployment shop/web", spec("NetworkPolicy", "deny", podSelector={"matchExpressions": [{"key": "x", "operator": "Exists"}]})),
     ("network-policies", "Deployment shop/web", spec("NetworkPolicy", "deny", egress=[{"to": [{"ipBlock": {"cidr": "0.0.0.0/0"}}]}])),
-    ("rbac", "Deployment shop/web", lambda api: pod(api).pop("serviceAccountName")),
+    ("rbac", "Deployment shop/web", lambda api: [pod(api).pop(key) for key in ("serviceAccountName", "serviceAccount")]),
     ("rbac", "ServiceAccount shop/web", grant(WEB, resources=["secrets"], verbs=["list"])),
     ("rbac", "ServiceAccount shop/web", grant({"kind": "Group", "name": "system:serviceaccounts"}, resources=["pods/exec"], verbs=["*"])),
     ("secrets-outside", "Deployment shop/web", lambda api: main(api).update(env=[{"name": "API_TOKEN", "value": "abc"}])),
@@ -106,7 +106,7 @@ HARMLESS: list[Callable[[Api], object]] = [
     grant(WEB | {"namespace": "other"}, resources=["*"], verbs=["*"]),
     lambda api: main(api)["env"].extend([{"name": "PASSWORD_FILE", "value": "/run/p"}, {"name": "URL", "value": "postgres://a:$(DB_PASSWORD)@db/a"}]),
     lambda api: main(api).update(resources={"limits": {"cpu": "1", "memory": "1Gi"}}),
-    lambda api: api.add(thing("batch/v1", "Job", "old", spec={}, status={"conditions": [{"type": "Complete", "status": "True"}]})),
+    lambda api: api.add(thing("batch/v1", "Job", "old", status={"conditions": [{"type": "Complete", "status": "True"}]})),
     lambda api: main(api).update(args=["-redis.password=none", "--tls-secret", "web-tls", 'x{secret_key="ca.crt",a="b"}']),
     lambda api: api.add(thing("v1", "ConfigMap", "code", data={"a.py": "password = given.password  # a token: text"})),
     spec("NetworkPolicy", "deny", ingress=[{"ports": [{"port": 8080}]}]),
@@ -130,6 +130,7 @@ def test_a_careful_cluster_holds_and_is_not_changed() -> None:
 
 
 @pytest.mark.parametrize(("key", "subject", "breaks"), FAULTS)
+@pytest.mark.slow
 def test_a_broken_item_fails_and_names_its_object(key: str, subject: str, breaks: Callable[[Api], object]) -> None:
     breaks(api := careful())
     found = audited(api)[key]
@@ -147,6 +148,7 @@ def test_each_judge_is_broken_by_a_test() -> None:
     assert {case[0] for case in (*FAULTS, *GAPS)} == {*JUDGES, *OF_TOOLS} <= {item.key for item in ITEMS}
 
 
+@pytest.mark.slow
 def test_harmless_settings_are_no_faults() -> None:
     api = careful()
     for change in HARMLESS:
@@ -187,6 +189,7 @@ def test_an_empty_namespace_proves_nothing() -> None:
     assert holding(empty()) == set()
 
 
+@pytest.mark.slow
 def test_missing_rights_neither_invent_nor_hide_a_fault() -> None:
     chance, known = random.Random(1), careful()
     audited(known)
@@ -207,6 +210,7 @@ def test_without_dry_runs_the_label_counts_as_configured() -> None:
     assert audited(api)["pod-security"].state is State.CONFIGURED
 
 
+@pytest.mark.slow
 def test_requests_do_not_grow_with_the_workloads() -> None:
     one, many = careful(), careful()
     for number in range(99):

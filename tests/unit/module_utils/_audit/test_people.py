@@ -110,7 +110,8 @@ def run(api: Api, path: Path, check_mode: bool = False, **given: Any) -> tuple[R
 
 def test_all_outputs_agree_and_names_stay_text(tmp_path: Path) -> None:
     api, name = careless(), "<img src=x>{{ 7*7 }}\x1b[2J\uffff"
-    api.add(thing("v1", "ConfigMap", "odd", data={name: "postgres://a:planted-value@db"}))
+    api.add(thing("v1", "ConfigMap", "odd"))
+    api.find("ConfigMap", "odd")["data"] = {name: "postgres://a:planted-value@db"}  # no request could store this key
     found, shown = run(api, tmp_path, namespaces=["shop"], directory=str(tmp_path / "out"))
     texts = {Path(path).suffix: Path(path).read_text() for path in found.files} | {"": "\n".join(shown)}
     assert not [kind for kind, text in texts.items() if "\x1b" in text or "planted-value" in text or "{{ 7*7 }}" not in text]
@@ -121,7 +122,7 @@ def test_all_outputs_agree_and_names_stay_text(tmp_path: Path) -> None:
 
 
 def test_check_mode_writes_nothing(tmp_path: Path) -> None:
-    assert run(careful(), tmp_path, True, directory=str(tmp_path / "out"))[0].namespaces == ["default", "shop"]
+    assert run(careful(), tmp_path, True, directory=str(tmp_path / "out"))[0].namespaces == ["default", "shop", "tools", "velero"]
     assert not (tmp_path / "out").exists()
 
 

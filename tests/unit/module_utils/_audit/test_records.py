@@ -141,7 +141,7 @@ class World:
         self.put("ConfigMap", "observability", "dashboards", data={"shop.json": json.dumps({"rows": [{"panels": [{"expr": ["up"]}]}]})})
         template = {"metadata": {"annotations": {"slipway.platform/configuration": "1"}}}
         self.put("StatefulSet", "observability", "alertmanager", spec={"template": template}, status={"readyReplicas": 1})
-        self.put("ClusterRoleBinding", "", "admins", subjects=[{"kind": "Group", "name": "sso:ops"}])
+        self.put("ClusterRoleBinding", "", "admins", roleRef={"kind": "ClusterRole", "name": "cluster-admin"}, subjects=[{"kind": "Group", "name": "sso:ops"}])
 
     def _records(self) -> None:
         (self.folder / "ci.pub").write_text(pem(CI.public_key))

@@ -25,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._certificates.sou
 from cryptography.x509.oid import ExtendedKeyUsageOID
 from support import kube_api, pki
 from support.kube_api import KubeApi
+from support.kube_server import Place
 from support.pki import DAY, Issued
 from support.tls_zoo import Cage, context, tls
 
@@ -85,7 +86,7 @@ class Cluster:
         self.put("/api/v1/nodes", "Node", {"name": name, "labels": labels}, status=status)
 
     def put(self, path: str, kind: str, metadata: dict[str, Any], **content: Any) -> None:
-        self.api.put(f"{path}/{metadata['name']}", {"apiVersion": path.split("/")[2], "kind": kind, "metadata": metadata, **content})
+        self.api.put(f"{path}/{metadata['name']}", {"apiVersion": Place.of(path).api_version, "kind": kind, "metadata": metadata, **content})
 
 
 def encoded(content: bytes) -> str:
@@ -131,8 +132,9 @@ def test_a_cluster(world: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     data = {"client-ca-file": ROOT.pem.decode(), "requestheader-client-ca-file": pki.authority("front-proxy-ca").pem.decode()}
     world.put("/api/v1/namespaces/kube-system/configmaps", "ConfigMap", {"name": "extension-apiserver-authentication", "namespace": "kube-system"}, data=data)
     metadata = {"name": "kubernetes", "namespace": "default", "labels": {"kubernetes.io/service-name": "kubernetes"}}
-    slices = {"ports": [{"port": world.cage.ports["api"]}], "endpoints": [{"addresses": ["127.0.0.1"]}]}
-    world.put("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", "EndpointSlice", metadata, **slices)
+    slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
+    world.put(slices, "EndpointSlice", metadata, ports=[{"port": world.cage.ports["api"]}])
+    world.api.objects[f"{slices}/kubernetes"]["endpoints"] = [{"addresses": ["127.0.0.1"]}]  # the server accepts no loopback address
     path = world.kubeconfig(world.cage.ports["api"])
     with world.cage.open():
         rows = judged(path)

@@ -17,7 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._certificates.mod
 from ansible_collections.slipway.platform.plugins.module_utils._certificates.options import KUBERNETES, KubernetesPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._certificates.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._certificates.sources import kubernetes
-from cryptography.hazmat.primitives.serialization import BestAvailableEncryption, pkcs12
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.serialization import BestAvailableEncryption, Encoding, pkcs12
 from support import kube_api, pki
 from support.kube_api import Fault, KubeApi
 from support.tls_zoo import Cage, silent
@@ -66,6 +68,16 @@ def tls(api: KubeApi, name: str, namespace: str = "default") -> None:
     secret(api, name, namespace, tls__crt=LEAF.pem + INTERMEDIATE.pem, tls__key=LEAF.key_pem, ca__crt=ROOT.pem)
 
 
+def answers(api: KubeApi, plural: str, **items: dict[str, Any]) -> None:
+    """Answer the next list with objects that no real server would hold."""
+    listed = [{"metadata": {"name": name, "namespace": "default"}, **item} for name, item in items.items()]
+    api.faults.append(Fault("GET", f"/{plural}?", 200, {"items": listed, "metadata": {}}))
+
+
+def hook(name: str, **client: str) -> dict[str, Any]:
+    return {"name": name, "clientConfig": {"url": "https://127.0.0.1", **client}, "sideEffects": "None", "admissionReviewVersions": ["v1"]}
+
+
 def codes(rows: list[Found]) -> dict[str, list[str]]:
     return {found.name: [problem.code for problem in found.problems] for found in rows}
 
@@ -102,35 +114,36 @@ def test_what_other_secrets_may_hold(api: KubeApi, part: KubernetesPart) -> None
 
 def test_empty_and_broken_values(api: KubeApi, part: KubernetesPart) -> None:
     secret(api, "not-yet", tls__crt=b"", tls__key=b"", ca__crt=b"")
-    secret(api, "without")
-    put(api, "Secret", "broken", type="kubernetes.io/tls", data={"tls.crt": "%%%"})
+    secret(api, "without", tls__crt=b"", tls__key=b"")
+    del api.objects["/api/v1/namespaces/default/secrets/without"]["data"]  # no request could
     put(api, "Secret", "no-data", type="Opaque")
     assert codes(look(part)) == {
-        "Secret default/broken tls.crt": ["damaged"],
         "Secret default/not-yet tls.crt": ["no_certificate"],
         "Secret default/without tls.crt": ["no_certificate"],
     }
+    answers(api, "secrets", broken={"type": "kubernetes.io/tls", "data": {"tls.crt": "%%%"}})
+    assert codes(look(part)) == {"Secret default/broken tls.crt": ["damaged"]}
 
 
 def test_what_is_always_empty_is_no_alarm(api: KubeApi, part: KubernetesPart) -> None:
     secret(api, "authority", kind="example.test/authority", ca__pem=ROOT.pem, chain__pem=b"", key__pem=b"\n")
-    put(api, "ConfigMap", "injected", data={"ca-bundle.crt": "", "odd.crt": None}, binaryData={"more.crt": None})
-    hooks = [{"name": "later.example.test", "clientConfig": {"caBundle": encoded(b"\n")}}]
+    answers(api, "configmaps", injected={"data": {"ca-bundle.crt": "", "odd.crt": None}, "binaryData": {"more.crt": None}})
+    hooks = [hook("later.example.test", caBundle=encoded(b"\n"))]
     put(api, "ValidatingWebhookConfiguration", "hooks", "", "/apis/admissionregistration.k8s.io/v1", webhooks=hooks)
     assert codes(look(part)) == {"Secret default/authority ca.pem": []}
 
 
 def test_an_object_that_surprises_hides_no_other(api: KubeApi, part: KubernetesPart) -> None:
-    put(api, "Secret", "a-list", type="Opaque", data=["tls.crt"])
-    put(api, "Secret", "a-null", type="Opaque", data={"ca.crt": None})
     tls(api, "web")
+    odd = {"a-list": {"type": "Opaque", "data": ["tls.crt"]}, "a-null": {"type": "Opaque", "data": {"ca.crt": None}}}
+    answers(api, "secrets", **odd, web=api.objects["/api/v1/namespaces/default/secrets/web"])
     assert codes(look(part)) == {"Secret default/a-list": ["unreadable"], "Secret default/web tls.crt": [], "Secret default/web ca.crt": []}
 
 
 def test_a_key_store_beside_its_certificate(api: KubeApi, part: KubernetesPart) -> None:
     store = pkcs12.serialize_key_and_certificates(b"web", LEAF.key, LEAF.x509, None, BestAvailableEncryption(b"elsewhere"))
     for kind in ("kubernetes.io/tls", "Opaque"):
-        secret(api, kind.lower().replace("/", "-"), kind=kind, tls__crt=LEAF.pem, keystore__p12=store, **{"db-password": b"another"})
+        secret(api, kind.lower().replace("/", "-"), kind=kind, tls__crt=LEAF.pem, tls__key=b"", keystore__p12=store, **{"db-password": b"another"})
     secret(api, "alone", kind="Opaque", keystore__p12=store, **{"db-password": b"another"})
     rows = look(part)
     assert codes(rows) == {
@@ -168,23 +181,24 @@ def test_config_maps(api: KubeApi, part: KubernetesPart) -> None:
 
 def test_ca_bundles_and_signed_requests(api: KubeApi, part: KubernetesPart) -> None:
     bundle = encoded(ROOT.pem)
-    webhooks = [{"name": "one.example.test", "clientConfig": {"caBundle": bundle}}, {"name": "two.example.test", "clientConfig": {"url": "https://x"}}]
+    webhooks = [hook("one.example.test", caBundle=bundle), hook("two.example.test")]
     for kind in ("ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"):
         put(api, kind, "hooks", "", "/apis/admissionregistration.k8s.io/v1", webhooks=webhooks)
-    put(api, "APIService", "v1.metrics", "", "/apis/apiregistration.k8s.io/v1", spec={"caBundle": bundle})
-    put(api, "APIService", "v1.", "", "/apis/apiregistration.k8s.io/v1", spec={"group": ""})
-    conversion = {"strategy": "Webhook", "webhook": {"clientConfig": {"caBundle": bundle}}}
-    definition = {"group": "x", "names": {"plural": "xs", "kind": "X"}, "scope": "Cluster", "versions": []}
-    put(api, "CustomResourceDefinition", "xs.example.test", "", "/apis/apiextensions.k8s.io/v1", spec={**definition, "conversion": conversion})
-    put(api, "CustomResourceDefinition", "ys.example.test", "", "/apis/apiextensions.k8s.io/v1", spec={**definition, "conversion": {"strategy": "None"}})
-    signer = {"signerName": "kubernetes.io/kubelet-serving"}
+    service = {"group": "metrics.example.test", "version": "v1", "groupPriorityMinimum": 1, "versionPriority": 1, "service": {"namespace": "a", "name": "b"}}
+    put(api, "APIService", "v1.metrics.example.test", "", "/apis/apiregistration.k8s.io/v1", spec={**service, "caBundle": bundle})
+    converter = {"clientConfig": {"caBundle": bundle, "url": "https://127.0.0.1"}, "conversionReviewVersions": ["v1"]}
+    for kind, conversion in (("X", {"strategy": "Webhook", "webhook": converter}), ("Y", {"strategy": "None"})):
+        spec = kube_api.definition("example.test", kind, f"{kind.lower()}s")["spec"] | {"conversion": conversion}
+        put(api, "CustomResourceDefinition", f"{kind.lower()}s.example.test", "", "/apis/apiextensions.k8s.io/v1", spec=spec)
+    asked = x509.CertificateSigningRequestBuilder().subject_name(pki.name("node")).sign(LEAF.key, hashes.SHA256())
+    signer = {"signerName": "kubernetes.io/kubelet-serving", "request": encoded(asked.public_bytes(Encoding.PEM)), "usages": ["server auth"]}
     put(api, "CertificateSigningRequest", "csr-1", "", "/apis/certificates.k8s.io/v1", spec=signer, status={"certificate": encoded(LEAF.pem)})
     put(api, "CertificateSigningRequest", "csr-2", "", "/apis/certificates.k8s.io/v1", spec=signer, status={"conditions": [{"type": "Denied"}]})
     rows = look(part)
     assert [found.name for found in rows] == [
         "ValidatingWebhookConfiguration hooks one.example.test",
         "MutatingWebhookConfiguration hooks one.example.test",
-        "APIService v1.metrics caBundle",
+        "APIService v1.metrics.example.test caBundle",
         "CustomResourceDefinition xs.example.test conversion",
         "CertificateSigningRequest csr-1 kubernetes.io/kubelet-serving",
     ]
@@ -201,13 +215,14 @@ def test_requests_are_few_and_ask_for_little(api: KubeApi, part: KubernetesPart)
     for number in range(95):
         tls(api, f"web-{number:02}")
     secret(api, "sh.helm.release.v1.web.v1", kind="helm.sh/release.v1", release__crt=b"x" * 100_000)
-    secret(api, "token", kind="kubernetes.io/service-account-token", ca__crt=ROOT.pem)
+    account = {"annotations": {"kubernetes.io/service-account.name": "default"}}
+    put(api, "Secret", "token", metadata=account, type="kubernetes.io/service-account-token", data={"ca.crt": encoded(ROOT.pem)})
     rows = look(replace(part, page_size=10))
     assert len(rows) == len({found.name for found in rows}) == 190
     lists = [line for line in api.log if "/secrets" in line]
     assert len(lists) == 10
     assert all("fieldSelector=type%21%3Dhelm.sh%2Frelease.v1%2Ctype%21%3Dkubernetes.io%2Fservice-account-token" in line for line in lists)
-    assert len(api.log) == 10 + 1 + 4 + 1
+    assert len([line for line in api.log if "apiservices?" not in line or "continue" not in line]) == 10 + 1 + 4 + 1  # the server has API services of its own
 
 
 def test_a_list_that_was_forgotten_on_the_way(api: KubeApi, part: KubernetesPart) -> None:
@@ -286,9 +301,12 @@ def test_who_may_neither_list_everywhere_nor_see_the_namespaces(api: KubeApi, pa
 def test_a_kind_that_fails_takes_no_other_with_it(api: KubeApi, part: KubernetesPart) -> None:
     put(api, "ConfigMap", "trust", data={"ca.crt": ROOT.pem.decode()})
     tls(api, "web")
-    api.faults.append(Fault("GET", "continue=", 500, {"message": "etcd is gone"}, times=99))
     tls(api, "web2")
-    rows = look(replace(part, page_size=1))
+    api.faults.append(Fault("GET", "/secrets?", 500, {"message": "etcd is gone"}, times=0))
+    rows = []
+    for found in kubernetes.collect([replace(part, page_size=1)], Request(), CONTEXT):
+        rows.append(found)
+        api.faults[0].times = 99
     assert codes(rows) == {
         "Secret default/web tls.crt": [],
         "Secret default/web ca.crt": [],

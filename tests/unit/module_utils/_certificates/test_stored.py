@@ -36,6 +36,7 @@ def in_secrets(folder: Path, secrets: list[Mapping[str, bytes]], **options: Any)
         for number, values in enumerate(secrets):
             data = {key: base64.b64encode(value).decode() for key, value in values.items()}
             kind = "kubernetes.io/tls" if "tls.crt" in data else "Opaque"
+            data = {"tls.key": "", **data} if "tls.crt" in data else data
             secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": str(number), "namespace": "a"}, "type": kind, "data": data}
             api.put(f"/api/v1/namespaces/a/secrets/{number}", secret)
         part = {"kubeconfig": str(api.kubeconfig(folder)), "config_maps": False, "ca_bundles": False, "signing_requests": False}

@@ -30,10 +30,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.execute import Target
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
 from support.clients import Clients
 from support.kube_api import Fault, KubeApi, running
-from support.pod_security import violations
 
+KINDS = {kind.plural: kind.kind for kind in BUILT_IN.values()}
 SLICE = "/apis/discovery.k8s.io/v1/namespaces/hello/endpointslices/hello-x"
 DATA = {"type": "redis", "host": "redis.redis.svc", "port": "6379", "password": "planted-password"}
 
@@ -54,7 +55,7 @@ class World:
 
     def put(self, path: str, live: dict[str, Any]) -> None:
         parts = path.split("/")
-        self.api.put(path, {"apiVersion": parts[2] if parts[1] == "api" else f"{parts[2]}/{parts[3]}", "kind": parts[-2]} | live)
+        self.api.put(path, {"apiVersion": parts[2] if parts[1] == "api" else f"{parts[2]}/{parts[3]}", "kind": KINDS[parts[-2]]} | live)
 
     def populate(self) -> None:
         put = self.put
@@ -64,7 +65,7 @@ class World:
         container = {
             "name": "hello",
             "image": "registry/hello@sha256:1",
-            "readinessProbe": {"periodSeconds": 2, "failureThreshold": 3},
+            "readinessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 2, "failureThreshold": 3},
             "volumeMounts": [{"name": "cache", "mountPath": "/bindings/cache"}],
         }
         pod = {"containers": [container], "imagePullSecrets": [{"name": "pull"}], "volumes": [{"name": "cache", "secret": {"secretName": "hello-cache"}}]}
@@ -85,7 +86,9 @@ class World:
 
     def endpoints(self, ready: set[str]) -> None:
         meta = {"name": "hello-x", "namespace": "hello", "labels": {"kubernetes.io/service-name": "hello"}}
-        listed = [{"conditions": {"ready": name in ready}, "targetRef": {"name": name}} for name in ("hello-1", "hello-2")]
+        listed = [
+            {"addresses": [f"192.0.2.{name[-1]}"], "conditions": {"ready": name in ready}, "targetRef": {"name": name}} for name in ("hello-1", "hello-2")
+        ]
         self.put(SLICE, {"metadata": meta, "endpoints": listed})
 
     def sleep(self, seconds: float) -> None:
@@ -331,39 +334,9 @@ def test_a_secret_that_the_pods_mounted_and_someone_deleted_is_never_a_pass(worl
     assert "not exist" in record.reason
 
 
-WORDS = {
-    "privileged": "privileged (…)",
-    "hostNetwork": "host namespaces (…)",
-    "volume": "restricted volume types (… hostPath)",
-    "allowPrivilegeEscalation": "allowPrivilegeEscalation != false (…)",
-    "capabilities": "unrestricted capabilities (…)",
-    "runAsNonRoot": "runAsNonRoot != true (…)",
-    "runAsUser": "runAsUser=0 (…)",
-    "seccompProfile": "seccompProfile (…)",
-}
-
-
-def admit(world: World, enforce: Callable[[list[str]], bool]) -> None:
-    """Give the API server an admission that refuses a pod if ``enforce`` says so of its violations."""
-    original = world.api._dispatch
-
-    def dispatch(method: str, path: str, query: dict[str, str], headers: dict[str, str], body: dict[str, Any]) -> Any:
-        found = violations(body["spec"]) if body.get("kind") == "Pod" else []
-        if enforce(found):
-            named = ", ".join(words for rule, words in WORDS.items() if any(rule in line for line in found))
-            message = f'pods "{body["metadata"]["name"]}" is forbidden: violates PodSecurity "restricted:latest": {named}'
-            return 403, {"kind": "Status", "status": "Failure", "reason": "Forbidden", "message": message, "code": 403}
-        return original(method, path, query, headers, body)
-
-    world.api._dispatch = dispatch  # type: ignore[method-assign]
-
-
-@pytest.mark.parametrize(
-    ("enforce", "verdict"),
-    [(bool, PASS), (lambda _: False, FAIL), (lambda found: any("hostNetwork" in line for line in found), FAIL)],
-)
-def test_admission(world: World, enforce: Callable[[list[str]], bool], verdict: str) -> None:
-    admit(world, enforce)
+@pytest.mark.parametrize(("level", "verdict"), [("restricted", PASS), ("privileged", FAIL), ("baseline", FAIL)])
+def test_admission(world: World, level: str, verdict: str) -> None:
+    world.put("/api/v1/namespaces/hello", {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": level}}})
     record = only(verify(request(world, "admission"), world.cluster))
     assert record.verdict == verdict, record.reason
     assert len(record.seen["attempts"]) == 9

@@ -22,7 +22,7 @@ from support.kube_api import KubeApi, running
 
 DEPLOYMENT = "/apis/apps/v1/namespaces/shop/deployments/shop"
 PODS = "/api/v1/namespaces/shop/pods"
-READY = {"observedGeneration": 9, "replicas": 2, "updatedReplicas": 2, "readyReplicas": 2, "availableReplicas": 2}
+READY = {"observedGeneration": 1, "replicas": 2, "updatedReplicas": 2, "readyReplicas": 2, "availableReplicas": 2}
 RESTARTED = "kubectl.kubernetes.io/restartedAt"
 
 
@@ -61,9 +61,10 @@ class Controller:
         if path != DEPLOYMENT:
             return
         self.stamps.append((live["spec"]["template"]["metadata"].get("annotations") or {}).get(RESTARTED))
-        live["status"] = READY | {"updatedReplicas": 0}
+        ready = READY | {"observedGeneration": live["metadata"]["generation"]}
+        live["status"] = ready | {"updatedReplicas": 0}
         if not self.stuck:
-            self.later += [(self.now + 3, lambda: live.update(status=READY)), (self.now + 3, lambda: self.pods("new")), (self.now + 8, self.end_old)]
+            self.later += [(self.now + 3, lambda: live.update(status=ready)), (self.now + 3, lambda: self.pods("new")), (self.now + 8, self.end_old)]
 
     def end_old(self) -> None:
         for number in (1, 2):
@@ -121,6 +122,7 @@ def test_requests_that_users_lose_are_a_failure(controller: Controller) -> None:
     assert (judgement.verdict, "7 of 850 requests failed" in judgement.reason, "HTTP 502" in judgement.reason) == (FAIL, True, True)
 
 
+@pytest.mark.slow
 def test_pods_that_do_not_start_are_given_up_and_the_old_ones_stay(controller: Controller) -> None:
     controller.stuck = True
     judgement, _ = checked(controller, CALM, FINE)

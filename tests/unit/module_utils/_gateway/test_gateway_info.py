@@ -66,7 +66,7 @@ class Cluster:
         live = {"apiVersion": API, "kind": "HTTPRoute", "metadata": {"name": "old", "namespace": namespace}, "spec": spec, "status": status}
         where = f"/apis/{API}/namespaces/{namespace}/httproutes/old"
         self.api.put(where, live)
-        self.api.objects[where]["metadata"]["creationTimestamp"] = created
+        self.api.objects[where]["metadata"]["creationTimestamp"] = f"{created}-01-01T00:00:00Z"
 
     def info(self, **given: Any) -> dict[str, Any]:
         done = run("gateway_info", kubeconfig=self.kubeconfig, gateway=NAMED | given, routes=[{"namespace": "hello", "host": HOST}])
@@ -150,6 +150,7 @@ REFUSED: dict[str, tuple[Callable[[Cluster], object], dict[str, Any]]] = {
 }
 
 
+@pytest.mark.slow
 def test_a_gateway_that_cannot_serve_is_refused_with_the_reason(cluster: Cluster) -> None:
     for reason, (spoil, given) in REFUSED.items():
         cluster.api.objects.clear()

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset imp
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import REDACTED_CHANGED, flatten
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
-from support.kube_api import Fault, KubeApi
+from support.kube_api import Fault, KubeApi, definition, whole
 
 ROOT = "/api/v1/namespaces/x"
 
@@ -27,18 +27,13 @@ def secret(value: str) -> dict[str, Any]:
 
 
 NAMESPACE = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "x", "labels": {"a": "b"}}}
-DEFINITION = {
-    "apiVersion": "apiextensions.k8s.io/v1",
-    "kind": "CustomResourceDefinition",
-    "metadata": {"name": "things.example.com"},
-    "spec": {"group": "example.com", "scope": "Namespaced", "names": {"plural": "things", "kind": "Thing"}, "versions": [{"name": "v1"}]},
-}
+DEFINITION = definition("example.com", "Thing", "things", namespaced=True)
 THING = {"apiVersion": "example.com/v1", "kind": "Thing", "metadata": {"name": "t"}, "spec": {"a": 1}}
-JOB = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "j"}, "spec": {"template": {"spec": {"containers": [{"name": "a", "image": "b"}]}}}}
+JOB = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "j"}}
 
 
 def bring(client: Client, *manifests: dict[str, Any], **options: Any) -> Result:
-    return apply(client, Request("s", "x", tuple(flatten(manifests)), **options), lambda line: None)
+    return apply(client, Request("s", "x", tuple(flatten([whole(each) for each in manifests])), **options), lambda line: None)
 
 
 def actions(result: Result) -> dict[str, str]:
@@ -62,6 +57,29 @@ def test_a_set_is_created_then_unchanged_then_updated(api: KubeApi, client: Clie
     assert again.requests <= 4
     third = bring(client, NAMESPACE, config_map("a", "2"), config_map("b"))
     assert actions(third) == {"x": "unchanged", "a": "updated", "b": "unchanged"}
+
+
+def test_an_empty_map_is_not_sent_again(api: KubeApi, client: Client) -> None:
+    empty = config_map("a", annotations={}) | {"data": {}}
+    bring(client, empty)
+    writes = api.writes()
+    assert not bring(client, empty).changed
+    assert api.writes() == writes
+    bring(client, config_map("a"))
+    assert bring(client, empty).changed
+    assert "data" not in api.objects[f"{ROOT}/configmaps/a"]
+
+
+def test_a_variable_from_a_field_of_the_pod_is_not_sent_again(api: KubeApi, client: Client) -> None:
+    def job(field: str) -> dict[str, Any]:
+        container = {"env": [{"name": "A", "valueFrom": {"fieldRef": {"fieldPath": field}}}]}
+        return JOB | {"spec": {"template": {"spec": {"containers": [container]}}}}
+
+    bring(client, job("metadata.name"), wait=False)
+    writes = api.writes()
+    assert not bring(client, job("metadata.name"), wait=False).changed
+    assert api.writes() == writes
+    assert bring(client, job("spec.nodeName"), wait=False).changed
 
 
 def test_what_left_the_set_is_deleted_and_the_parent_is_narrowed(api: KubeApi, client: Client) -> None:
@@ -96,7 +114,7 @@ def test_data_is_kept_and_so_is_what_asks_for_it(api: KubeApi, client: Client) -
 
 
 def test_without_prune_members_stay_and_are_remembered(api: KubeApi, client: Client) -> None:
-    bring(client, config_map("a"), THING | {"apiVersion": "v1", "kind": "ServiceAccount"})
+    bring(client, config_map("a"), {"apiVersion": "v1", "kind": "ServiceAccount", "metadata": {"name": "t"}})
     assert actions(bring(client, config_map("a"), prune=False)) == {"a": "unchanged"}
     assert actions(bring(client, config_map("a"))) == {"a": "unchanged", "t": "deleted"}
 
@@ -187,9 +205,7 @@ def test_what_exists_beside_the_set_joins_it(api: KubeApi, client: Client) -> No
 def test_a_job_with_another_template_is_made_anew(api: KubeApi, client: Client) -> None:
     bring(client, JOB, wait=False)
     uid = api.objects["/apis/batch/v1/namespaces/x/jobs/j"]["metadata"]["uid"]
-    body = {"details": {"causes": [{"field": "spec.template", "message": "field is immutable"}]}}
-    api.faults.append(Fault("PATCH", "jobs/j", 422, body))
-    changed = JOB | {"spec": {"template": {"spec": {"containers": [{"name": "a", "image": "c"}]}}}}
+    changed = JOB | {"spec": {"template": {"spec": {"containers": [{"image": "another"}]}}}}
     assert actions(bring(client, changed, wait=False)) == {"j": "updated"}
     assert api.objects["/apis/batch/v1/namespaces/x/jobs/j"]["metadata"]["uid"] != uid
 
@@ -198,7 +214,7 @@ def test_a_failed_job_is_tried_again(api: KubeApi, client: Client) -> None:
     bring(client, JOB, wait=False)
     api.objects["/apis/batch/v1/namespaces/x/jobs/j"]["status"] = {"conditions": [{"type": "Failed", "status": "True", "reason": "BackoffLimitExceeded"}]}
     assert actions(bring(client, JOB, wait=False)) == {"j": "updated"}
-    assert "status" not in api.objects["/apis/batch/v1/namespaces/x/jobs/j"]
+    assert api.objects["/apis/batch/v1/namespaces/x/jobs/j"]["status"] == {}
 
 
 def test_the_waves(api: KubeApi, client: Client) -> None:
@@ -211,7 +227,14 @@ def test_the_waves(api: KubeApi, client: Client) -> None:
 
 
 def test_an_api_service_does_not_hold_up_the_pods_that_serve_it(api: KubeApi, client: Client) -> None:
-    service = {"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": "v1.metrics.example.com"}, "spec": {}}
+    service = {"apiVersion": "apiregistration.k8s.io/v1", "kind": "APIService", "metadata": {"name": "v1.metrics.example.com"}}
+    service["spec"] = {
+        "group": "metrics.example.com",
+        "version": "v1",
+        "groupPriorityMinimum": 1,
+        "versionPriority": 1,
+        "service": {"namespace": "x", "name": "d"},
+    }
     deployment = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "d"}, "spec": {"replicas": 0}}
     assert actions(bring(client, service, deployment, config_map("a"), wait=False)) == {"v1.metrics.example.com": "created", "a": "created", "d": "created"}
 
@@ -253,7 +276,7 @@ def test_an_autoscaled_workload_begins_with_its_least_number_of_pods(api: KubeAp
     path = "/apis/apps/v1/namespaces/x/deployments/d"
     bring(client, deployment, autoscaler, wait=False)
     assert api.objects[path]["spec"]["replicas"] == 3
-    api.put(path, api.objects[path] | {"spec": {"paused": False, "replicas": 5}}, "kube-controller-manager")
+    api.put(path, api.objects[path] | {"spec": api.objects[path]["spec"] | {"replicas": 5}}, "kube-controller-manager")
     assert not bring(client, deployment, autoscaler, wait=False).changed
     assert bring(client, deployment | {"spec": {"paused": True}}, autoscaler, wait=False).changed
     assert api.objects[path]["spec"]["replicas"] == 5

@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Co
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import flatten
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
+from support.kube_api import whole
 
 WORKLOAD = "/apis/apps/v1/namespaces/x/deployments/d"
 SCALER = "/apis/autoscaling/v2/namespaces/x/horizontalpodautoscalers/d"
@@ -19,7 +20,7 @@ AUTOSCALER = {
     "apiVersion": "autoscaling/v2",
     "kind": "HorizontalPodAutoscaler",
     "metadata": {"name": "d", "namespace": "x"},
-    "spec": {"scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "d"}, "minReplicas": 2},
+    "spec": {"scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "d"}, "minReplicas": 2, "maxReplicas": 6},
 }
 
 
@@ -27,7 +28,9 @@ def bring(client, replicas, **options):
     """Apply the workload with this number of pods, or with an autoscaler for None."""
     workload = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "d"}, "spec": {"paused": False}}
     workload["spec"] |= {"replicas": replicas} if replicas else {}
-    return apply(client, Request("s", "x", tuple(flatten([workload] if replicas else [workload, AUTOSCALER])), wait=False, **options), lambda line: None)
+    return apply(
+        client, Request("s", "x", tuple(flatten([whole(workload)] if replicas else [whole(workload), AUTOSCALER])), wait=False, **options), lambda line: None
+    )
 
 
 def pods(api):
@@ -35,10 +38,10 @@ def pods(api):
 
 
 def scale(api, replicas, manager="kube-controller-manager"):
-    api.put(WORKLOAD, api.objects[WORKLOAD] | {"spec": {"paused": False, "replicas": replicas}}, manager)
+    api.put(WORKLOAD, api.objects[WORKLOAD] | {"spec": api.objects[WORKLOAD]["spec"] | {"replicas": replicas}}, manager)
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in (1, 2, 3))])
 def test_no_sequence_of_switches_loses_pods(api, client, seed):
     chance, seen = random.Random(seed), []
     bring(client, chance.choice([None, 3]))

@@ -138,7 +138,7 @@ def test_built_in_kinds_need_no_discovery(client: Client) -> None:
 
 
 def test_other_kinds_are_discovered_once(api: KubeApi, client: Client) -> None:
-    api.served["example.com/v1"] = [{"name": "things", "kind": "Thing", "namespaced": True}, {"name": "things/status", "kind": "Thing", "namespaced": True}]
+    api.define("example.com", "Thing", "things", namespaced=True)
     assert client.kind("example.com/v1", "Thing") == Kind("example.com", "v1", "Thing", "things", True)
     assert client.kind("example.com/v1", "Other") is None
     assert client.requests == 1

@@ -23,7 +23,8 @@ def fill(api: KubeApi, count: int, namespace: str = "default") -> list[str]:
 
 def add(api: KubeApi, name: str, namespace: str = "default", kind: str = "Opaque") -> None:
     metadata = {"name": name, "namespace": namespace}
-    api.put(f"/api/v1/namespaces/{namespace}/secrets/{name}", {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": kind})
+    data = {"tls.crt": "", "tls.key": ""}
+    api.put(f"/api/v1/namespaces/{namespace}/secrets/{name}", {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": kind, "data": data})
 
 
 def test_pages(api: KubeApi, client: Client) -> None:

@@ -22,9 +22,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect impo
 from support import kube_api, score
 from support.actions import run
 from support.changes import BEFORE, CHANGES, SHOP, STOCK, next_version
+from support.kube_server import LOCK
 
 NAME = "app.kubernetes.io/name"
 PORTS = {"postgres": 5432, "redis": 6379}
+UNALLOCATED = {"clusterIP": None, "clusterIPs": None}  # the server chooses them by chance
 MORE = {
     "change the port of the pods": (replace(SHOP, port=("http", 80, 9090)), STOCK),
     "change the port of the Service": (replace(SHOP, port=("http", 81, 8080)), STOCK),
@@ -81,7 +83,7 @@ class Cluster(kube_api.KubeApi):
     def answer(self, method, target, headers, body):
         answer = super().answer(method, target, headers, body)
         if method != "GET":
-            with self._lock:
+            with LOCK:
                 self.pods = {name: pods for name, pods in self.pods.items() if name in self.of("Deployment")}
                 self.look(f"{method} {target}")
         return answer
@@ -147,7 +149,7 @@ class Cluster(kube_api.KubeApi):
         for module, options in (
             ("k8s_apply", {"name": "gateway", "namespace": "ingress", "definitions": [gateway], "wait": False}),
             ("k8s_apply", {"name": "postgres", "namespace": "postgres", "definitions": [policy], "keep_needed": True}),
-            ("resource_server", {**redis, "instances": users["redis"], "pod": {"containers": [{"name": "redis"}]}}),
+            ("resource_server", {**redis, "instances": users["redis"], "pod": {"containers": [{"name": "redis", "image": "redis"}]}}),
             ("secret_store", {"secrets": [{"name": f"{each['service']}-postgres"} for each in users["postgres"]], "deliveries": copies}),
         ):
             found = run(module, kubeconfig=kubeconfig, **options)
@@ -191,7 +193,7 @@ class Cluster(kube_api.KubeApi):
         """Return what serves, without the store and the history, which keep more."""
         kinds = ("Deployment", "Service", "NetworkPolicy", "HTTPRoute")
         # The pods of a server have the version of a random password.
-        found = {path: "/redis/deployments/" in path or each["spec"] for path, each in self.objects.items() if each["kind"] in kinds}
+        found = {path: "/redis/deployments/" in path or each["spec"] | UNALLOCATED for path, each in self.objects.items() if each["kind"] in kinds}
         copies = sorted(name for name in self.of("Secret") if not name.startswith(("release-", "applyset-")))
         return found | {"copies": copies, "hosts": self.of("Gateway", "ingress")["gateway"]["metadata"]["annotations"]}
 

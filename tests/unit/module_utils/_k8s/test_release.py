@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s import histo
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import flatten
-from support.kube_api import Fault, KubeApi
+from support.kube_api import Fault, KubeApi, whole
 
 ROOT = "/api/v1/namespaces/x"
 NAMESPACE = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "x"}}
@@ -23,11 +23,11 @@ PULL = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "pull", "name
 
 def deployment(image: str) -> dict[str, Any]:
     pod = {"containers": [{"name": "app", "image": image}]}
-    return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": {"replicas": 1, "template": {"spec": pod}}}
+    return whole({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}, "spec": {"replicas": 1, "template": {"spec": pod}}})
 
 
 def job(name: str) -> dict[str, Any]:
-    return {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name}, "spec": {"template": {"spec": {"containers": []}}}}
+    return whole({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name}})
 
 
 def controller(api: KubeApi, path: str, live: dict[str, Any]) -> None:
@@ -178,6 +178,7 @@ def test_check_mode_records_nothing(api: KubeApi, client: Client) -> None:
     assert len(api.writes()) == writes
 
 
+@pytest.mark.slow
 def test_the_history_is_bounded_and_failures_do_not_push_out_what_was_good(api: KubeApi, client: Client) -> None:
     for number in range(12):
         go(client, NAMESPACE, deployment(f"good-{number}"))
@@ -246,6 +247,7 @@ def kept(api: KubeApi) -> dict[str, int]:
     return {name: sum(len(base64.b64decode(value)) for value in item["data"].values()) for name, item in found.items()}
 
 
+@pytest.mark.slow
 def test_a_release_that_one_secret_cannot_hold_lies_in_several(api: KubeApi, client: Client) -> None:
     go(client, NAMESPACE, deployment("one"), *large(1))
     go(client, NAMESPACE, deployment("two"))
@@ -258,6 +260,7 @@ def test_a_release_that_one_secret_cannot_hold_lies_in_several(api: KubeApi, cli
     assert statuses(client) == {1: "superseded", 2: "superseded", 3: "deployed"}
 
 
+@pytest.mark.slow
 def test_all_pieces_of_an_old_release_are_dropped(api: KubeApi, client: Client) -> None:
     go(client, NAMESPACE, deployment("0"), *large(1))
     for number in range(1, history.KEEP + 1):
@@ -265,6 +268,7 @@ def test_all_pieces_of_an_old_release_are_dropped(api: KubeApi, client: Client) 
     assert kept(api).keys() == {f"release-web-v{number}" for number in range(2, history.KEEP + 2)}
 
 
+@pytest.mark.slow
 def test_nobody_goes_back_to_a_part_of_a_release(api: KubeApi, client: Client) -> None:
     go(client, NAMESPACE, deployment("one"), *large(1))
     go(client, NAMESPACE, deployment("two"))
@@ -279,7 +283,7 @@ def config_map(value: str) -> dict[str, Any]:
 
 
 def pod(api: KubeApi, name: str, config: str, phase: str = "Running") -> None:
-    spec = {"containers": [], "volumes": [{"name": "tmp", "emptyDir": {}}, {"name": "flags", "configMap": {"name": config}}]}
+    spec = {"volumes": [{"name": "tmp", "emptyDir": {}}, {"name": "flags", "configMap": {"name": config}}]}
     api.put(f"{ROOT}/pods/{name}", {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec, "status": {"phase": phase}})
 
 

@@ -10,12 +10,13 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request as Set
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.removal import Request, Result, remove
 from support.kube_api import Fault, KubeApi
 
 GATEWAYS = "/apis/gateway.networking.k8s.io/v1/namespaces/ingress/gateways"
-CLASS = {"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": {"name": "ours"}, "spec": {}}
+CLASS = {"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": {"name": "ours"}, "spec": {"controller": "example.com/ours"}}
 
 
 def deploy(api: KubeApi, client: Client, *namespaces: str) -> None:
@@ -42,11 +43,7 @@ def deploy(api: KubeApi, client: Client, *namespaces: str) -> None:
 
 
 def cascade(api: KubeApi) -> None:
-    """Delete a namespace's objects with the namespace, and the driver's volume with its claim."""
-    for path in [
-        path for path in api.objects if path.count("/namespaces/") and f"/api/v1/namespaces/{path.split('/namespaces/')[1].split('/')[0]}" not in api.objects
-    ]:
-        del api.objects[path]
+    """Delete the driver's volume with its claim."""
     if "/api/v1/namespaces/hello" not in api.objects:
         api.objects.pop("/api/v1/persistentvolumes/delete", None)
 
@@ -97,9 +94,6 @@ def test_a_namespace_that_the_cluster_itself_made_is_nobodys(client: Client) -> 
 def test_what_holds_an_object_is_told(api: KubeApi, client: Client) -> None:
     live = api.objects[f"{GATEWAYS}/gateway"]
     live["metadata"]["finalizers"] = ["gateway.k8s.aws/alb"]
-    api.on_write = None
-    real = KubeApi._delete
-    api._delete = lambda path, body, dry: (200, {}) if path.endswith("/gateway") else real(api, path, body, dry)  # type: ignore[method-assign]
     with pytest.raises(NotReady, match=r"Gateway ingress/gateway \(held by gateway.k8s.aws/alb\)"):
         run(client, "hello", "ingress", timeout=60)
     assert "/api/v1/namespaces/ingress" in api.objects, "nothing after it was touched"
@@ -108,7 +102,7 @@ def test_what_holds_an_object_is_told(api: KubeApi, client: Client) -> None:
 def test_after_an_interruption_it_goes_on(api: KubeApi, client: Client) -> None:
     """Namespaces are gone, and a volume of one of them is not yet."""
     for name in ("hello", "ingress"):
-        del api.objects[f"/api/v1/namespaces/{name}"]
+        client.delete(BUILT_IN["", "v1", "Namespace"], None, name)
     volume = dict(api.objects["/api/v1/persistentvolumes/delete"])
     cascade(api)
     api.put("/api/v1/persistentvolumes/delete", volume)

@@ -44,7 +44,8 @@ def test_every_revision_opens(client: Client) -> None:
     assert images == ["one", "two", "bad", "one"]
 
 
-def test_the_same_release_is_no_new_one_and_a_later_one_follows(client: Client) -> None:
+def test_the_same_release_is_no_new_one_and_a_later_one_follows(api: KubeApi, client: Client) -> None:
+    api.put("/apis/batch/v1/namespaces/x/jobs/migrate", {"apiVersion": "batch/v1", "kind": "Job"})  # its stored manifest alone has no container
     manifests = history.read(client, "x", "web")[3].manifests
     assert go(client, *manifests).revision == 4
     assert go(client, *history.read(client, "x", "web")[1].manifests).revision == 5

@@ -9,14 +9,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import No
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import Result, apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
-from support.kube_api import Fault, KubeApi
+from support.kube_api import Fault, KubeApi, whole
 
 ROOT = "/api/v1/namespaces/default"
 SET = "/apis/apps/v1/namespaces/default/statefulsets/db"
 
 
 def stateful_set() -> dict[str, Any]:
-    return {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "db"}, "spec": {"replicas": 1}}
+    return whole({"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "db"}, "spec": {"replicas": 1}})
 
 
 def pod(api: KubeApi, state: dict[str, Any], revision: str = "db-2", **status: Any) -> str:
@@ -33,8 +33,8 @@ def status(api: KubeApi, ready: int) -> None:
 
 
 def event(api: KubeApi, uid: str, reason: str, message: str) -> None:
-    body = {"apiVersion": "v1", "kind": "Event", "metadata": {"name": reason, "namespace": "default"}, "reason": reason, "message": message}
-    api.put(f"{ROOT}/events/{reason.lower()}", body | {"involvedObject": {"uid": uid}, "lastTimestamp": "2026-11-21T12:00:00Z"})
+    body = {"apiVersion": "v1", "kind": "Event", "metadata": {"name": reason.lower(), "namespace": "default"}, "reason": reason, "message": message}
+    api.put(f"{ROOT}/events/{reason.lower()}", body | {"involvedObject": {"uid": uid, "namespace": "default"}, "lastTimestamp": "2026-11-21T12:00:00Z"})
 
 
 def bring(client: Client, lines: list[str] | None = None, timeout: float = 60) -> Result:
@@ -104,7 +104,7 @@ def test_a_cause_must_stand_for_its_grace(api: KubeApi, client: Client, time: An
 @pytest.mark.parametrize("adds_nodes", [False, True])
 def test_a_pod_without_a_node_waits_only_if_karpenter_may_add_one(api: KubeApi, client: Client, time: Any, adds_nodes: bool) -> None:
     if adds_nodes:
-        api.served["karpenter.sh/v1"] = [{"name": "nodepools", "kind": "NodePool", "namespaced": False}]
+        api.define("karpenter.sh", "NodePool", "nodepools")
 
     def play(now: float) -> None:
         status(api, 0)
@@ -213,7 +213,7 @@ def test_a_broken_pod_of_the_version_before_is_put_out_of_the_way(api: KubeApi, 
 
 
 def test_a_claim_that_nobody_mounts_holds_nothing_up(api: KubeApi, client: Client, time: Any) -> None:
-    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "c"}, "spec": {}}
+    claim = whole({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "c"}})
 
     def play(now: float) -> None:
         uid = api.objects[f"{ROOT}/persistentvolumeclaims/c"]["metadata"]["uid"]

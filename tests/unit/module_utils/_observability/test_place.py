@@ -112,7 +112,10 @@ def test_a_store_gets_a_class_that_exists_and_keeps_it_whatever_the_cluster_beco
 
 def test_the_module_only_reads(tmp_path):
     with kube_api.running() as api:
-        api.put("/apis/storage.k8s.io/v1/storageclasses/cheap", {"apiVersion": "storage.k8s.io/v1", **storage("cheap", True)})
+        api.put(
+            "/apis/storage.k8s.io/v1/storageclasses/cheap",
+            {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": storage("cheap", True)["metadata"]},
+        )
         found = run("observability_cluster_info", kubeconfig=str(api.kubeconfig(tmp_path)), stores=["logs"])
         assert (found["storage_classes"], found["changed"], api.writes()) == ({"logs": "cheap"}, False, [])
     assert run("observability_cluster_info", kubeconfig=str(tmp_path / "none"), stores=["logs"])["storage_classes"] == {"logs": None}

@@ -99,7 +99,7 @@ def test_a_new_value_replaces_a_waiting_one_and_restarts_its_users_once(tmp_path
         template = {"metadata": {"annotations": {SECRET_VERSIONS: f"shop-db=1,shop-jwt-secret={version}"}}}
         metadata = {"name": "shop", "labels": {"app.kubernetes.io/managed-by": "slipway"}}
         manifest = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {"replicas": 0, "template": template}}
-        apply(client, Request("shop", "default", (manifest,), wait=False), print)
+        apply(client, Request("shop", "default", (kube_api.whole(manifest),), wait=False), print)
 
     def restart() -> list[str]:
         return task.own_secret_restart(

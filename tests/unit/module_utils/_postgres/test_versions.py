@@ -17,6 +17,11 @@ from support.kube_api import Fault, running
 SET = "/apis/apps/v1/namespaces/pg/statefulsets/postgres"
 CLAIM = "/api/v1/namespaces/pg/persistentvolumeclaims/data-postgres-0"
 SPACE = "/api/v1/namespaces/pg"
+KINDS = {
+    SET: {"apiVersion": "apps/v1", "kind": "StatefulSet", "spec": {"template": {"spec": {"containers": [{"image": "image"}]}}}},
+    CLAIM: {"apiVersion": "v1", "kind": "PersistentVolumeClaim"},
+    SPACE: {"apiVersion": "v1", "kind": "Namespace"},
+}
 WRITTEN = ("14", "15", "15.4", "16", "17", "17.6", "18", "170", "latest", "", "17 ")
 
 
@@ -48,7 +53,7 @@ def ask(folder: Path, records: dict[str, str], *faults: Fault) -> Any:
     with running() as api:
         for path, major in records.items():
             metadata = {"name": path.rpartition("/")[2], **({"annotations": {ANNOTATION: major}} if major else {})}
-            api.put(path, {"apiVersion": "v1", "kind": "Any", "metadata": metadata, "spec": {"template": {"spec": {"containers": [{"image": "image"}]}}}})
+            api.put(path, KINDS[path] | {"metadata": metadata})
         api.faults += faults
         return postgres_version_info({"kubeconfig": api.kubeconfig(folder), "namespace": "pg", "version": "17", "upgrades": "minor"}, False, print)
 

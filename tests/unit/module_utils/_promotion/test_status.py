@@ -314,6 +314,8 @@ def further(api: KubeApi, kind: str, name: str, body: dict[str, Any], minutes: i
     version = {"Deployment": "apps/v1", "Pod": "v1"}.get(kind, "batch/v1")
     path = f"/{'api' if kind == 'Pod' else 'apis'}/{version}/namespaces/hello/{kind.lower()}s/{name}"
     api.put(path, {"apiVersion": version, "kind": kind, "metadata": metadata, **body})
+    for change in api.objects[path]["metadata"]["managedFields"]:
+        change["time"] = metadata["creationTimestamp"]
 
 
 def runs_image(digest: str) -> dict[str, Any]:

@@ -68,6 +68,7 @@ def test_two_resources_with_the_same_binding_are_refused() -> None:
         shared([Resource("shop", "a-b", "n"), Resource("shop-a", "b", "n")], {}, MYSQL)
 
 
+@pytest.mark.slow
 def test_secrets_through_random_histories(tmp_path: Path) -> None:
     """Services come and go, and some had a secret before they got the id. None ever gets another value, and there is a warning while values differ."""
     dice = random.Random(8)

@@ -106,6 +106,7 @@ def test_the_second_run_changes_nothing_and_check_mode_writes_nothing(api: KubeA
 
 
 @types
+@pytest.mark.slow
 def test_a_server_goes_with_its_resource_and_its_data_stays(api: KubeApi, tmp_path: Path, kind: str) -> None:
     ensure(api, tmp_path, kind, SHOP, STOCK)
     ensure(api, tmp_path, kind, STOCK)
@@ -114,6 +115,7 @@ def test_a_server_goes_with_its_resource_and_its_data_stays(api: KubeApi, tmp_pa
 
 
 @types
+@pytest.mark.slow
 def test_two_services_share_a_server_that_outlives_the_first_of_them(api: KubeApi, tmp_path: Path, kind: str) -> None:
     shop, stock = SHOP | {"id": "orders"}, STOCK | {"id": "orders"}
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._serving import t
 from ansible_collections.slipway.platform.plugins.module_utils._sign.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
 from cryptography.hazmat.primitives import serialization as form
-from support import actions, kube_api, registry, signing
+from support import actions, kube_fake, registry, signing
 
 KEYS = {name: signing.key(name) for name in ("stage", "ada")}
 HOUR, SOAK = timedelta(hours=1), timedelta(hours=3)
@@ -122,7 +122,7 @@ class Stage:
 @pytest.fixture
 def stage(request, tmp_path, monkeypatch):
     fake = registry.FakeRegistry(referrers_api=getattr(request, "param", True))
-    with kube_api.running() as api, registry.serve(fake), signing.connect(fake) as client:
+    with kube_fake.running() as api, registry.serve(fake), signing.connect(fake) as client:
         yield Stage(tmp_path, api, fake, client, monkeypatch)
 
 

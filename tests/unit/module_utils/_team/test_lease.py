@@ -87,7 +87,7 @@ def world(tmp_path):
     return World(tmp_path)
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 12))])
 def test_no_two_runs_may_write_at_any_moment(world, seed):
     chance, writers = random.Random(seed), set()
 
@@ -119,6 +119,7 @@ def test_the_lease_of_a_dead_run_expires_within_a_minute_whatever_the_clocks_say
 
 
 @pytest.mark.parametrize("wrong_by", [0, -3600, 3600])
+@pytest.mark.slow
 def test_a_second_run_says_who_holds_it_and_ends_with_75(world, wrong_by):
     first, second = world.machine().take(), world.machine(wrong_by)
     with pytest.raises(Busy, match=r"ada on machine-0 holds it since 2026-12-01T00:00:00Z, for promote v1\.4\.0 in prod") as refused:

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets import s
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.ensure import Request, delivery, wanted
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import NAME, Stored, to_object
 from ansible_collections.slipway.platform.plugins.module_utils._vault import ensure, former, kv, settings
-from support import aws, kube_api, vault
+from support import aws, kube_fake, vault
 from support.actions import run
 from support.playbooks import HERE, ansible_playbook
 from support.score import write
@@ -52,7 +52,7 @@ def test_runs_at_the_same_time_all_deliver_the_first_value(shop: Shop) -> None:
     copies = tuple(delivery({"name": name, "secret": name, "namespace": "shop"}) for name in names)
 
     def one(number: int) -> Any:
-        with kube_api.running() as api:
+        with kube_fake.running() as api:
             (shop.folder / str(number)).mkdir()
             own = Shop(shop.server, api, shop.folder / str(number), shop.path)
             request = Request(tuple(wanted({"name": name}) for name in names), copies, "services")

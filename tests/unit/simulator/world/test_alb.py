@@ -192,7 +192,7 @@ def test_it_goes_with_its_gateway(world: Scene) -> None:
     gateway["metadata"]["deletionTimestamp"] = "2026-11-21T12:00:00Z"
     world.look(1)
     assert gateway["metadata"]["name"] == "gateway"
-    assert not world.kube.objects[f"{GATEWAYS}/gateway"]["metadata"]["finalizers"]
+    assert f"{GATEWAYS}/gateway" not in world.kube.objects, "it goes with its last finalizer"
     assert world.balancers() == []
     assert world.names.find(name) is None
     assert len(world.aws.client("ec2").describe_security_groups()["SecurityGroups"]) == groups

@@ -34,8 +34,7 @@ class Scene:
         adopted = Adopted(simulated.simulator, folder / "kubeconfig")
         simulated.simulator.backends["eks"] = backend(adopted)
         self.account = Account(simulated)
-        spec = {"group": "gateway.networking.k8s.io", "scope": "Namespaced", "names": {"kind": "Gateway", "plural": "gateways"}, "versions": [{"name": "v1"}]}
-        own = {"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition", "metadata": {"name": "gateways"}, "spec": spec}
+        own = kube_api.definition("gateway.networking.k8s.io", "Gateway", "gateways", namespaced=True)
         (folder / "crds").mkdir()
         (folder / "crds" / "gateways.yaml").write_text(yaml.safe_dump_all([own, {"kind": "ValidatingAdmissionPolicy"}]))
         around = Surroundings(Places(), Authority(folder / "tls").files, folder / "balancers", packaged("traefik"), simulated.clock)
@@ -69,7 +68,7 @@ def test_a_cluster_without_load_balancing_is_left_alone(scene: Scene) -> None:
 
 def test_auto_mode_brings_its_kinds_and_the_gateway_api_where_it_shall(scene: Scene) -> None:
     scene.cluster(gatewayApi={"crds": {"managed": True}})
-    assert scene.look() == BROUGHT | {"gateways"}
+    assert scene.look() == BROUGHT | {"gateways.gateway.networking.k8s.io"}
 
 
 def test_where_it_shall_not_it_brings_its_own_kinds_only(scene: Scene) -> None:

@@ -67,11 +67,12 @@ def test_an_apply_is_the_roles_own_and_takes_over(api: KubeApi, cluster: Cluster
 
 
 def test_a_status_is_written_by_who_says_it(api: KubeApi, cluster: Cluster) -> None:
-    live = api.put(PATH, MAP)
-    cluster.merge(live, {"status": {"ready": True}}, manager="simulated-elb", part="status")
-    assert api.log[-1] == f"PATCH {PATH}/status?fieldManager=simulated-elb"
+    path = "/apis/apps/v1/namespaces/default/deployments/web"
+    live = api.put(path, {"apiVersion": "apps/v1", "kind": "Deployment"})
+    cluster.merge(live, {"status": {"replicas": 1}}, manager="simulated-elb", part="status")
+    assert api.log[-1] == f"PATCH {path}/status?fieldManager=simulated-elb"
     assert api.headers[-1]["content-type"] == "application/merge-patch+json"
-    assert api.objects[PATH]["status"] == {"ready": True}
+    assert api.objects[path]["status"] == {"replicas": 1}
 
 
 def test_what_is_not_there_is_none(cluster: Cluster) -> None:
@@ -88,7 +89,7 @@ def test_a_kind_that_is_not_served_has_no_objects(api: KubeApi, cluster: Cluster
 
 def test_lists_come_page_by_page_and_each_object_says_what_it_is(api: KubeApi, cluster: Cluster) -> None:
     for number in range(501):
-        api.put(f"{PATH}{number}", MAP | {"metadata": {"name": f"one{number}", "namespace": "default", "labels": {"own": "yes"}}})
+        api.objects[f"{PATH}{number}"] = MAP | {"metadata": {"name": f"one{number}", "namespace": "default", "labels": {"own": "yes"}}}
     api.put(PATH, MAP)
     found = cluster.find(Kind("v1", "ConfigMap"), "own=yes")
     assert len(found) == 501
@@ -104,7 +105,7 @@ def test_a_deleted_object_takes_along_what_it_owns(api: KubeApi, cluster: Cluste
 
 def test_what_exists_is_not_created_again(api: KubeApi, cluster: Cluster) -> None:
     cluster.create(MAP)
-    with pytest.raises(ConflictError, match=r"POST ConfigMap/default at http://127.0.0.1:\d+: 409 already exists"):
+    with pytest.raises(ConflictError, match=r"POST ConfigMap/default at http://127.0.0.1:\d+: 409 configmaps .one. already exists"):
         cluster.create(MAP)
 
 

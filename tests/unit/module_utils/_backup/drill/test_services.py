@@ -28,6 +28,7 @@ from support.score import GOLDEN
 
 NOW = datetime(2026, 12, 1, tzinfo=UTC)
 FENCE = {"spec": {"containers": [{"image": "tools"}]}, "status": {"podIP": "10.0.0.9"}}
+OF_KUBERNETES = ("default", "kube-node-lease", "kube-public", "kube-system")
 BINDING = {"host": b"db.live", "port": b"5432", "password": b"today", "uri": b"postgresql://u:today@db.live:5432/d", "ca.crt": b"live"}
 
 
@@ -118,7 +119,7 @@ def test_only_secrets_in_use_must_be_saved(api, client):
 
 @pytest.mark.parametrize(
     ("provider", "lease", "found"),
-    [("eks", "dev", {"default", "foreign"}), ("eks", "host", set()), ("existing", "dev", set())],
+    [("eks", "dev", {*OF_KUBERNETES, "foreign"}), ("eks", "host", set()), ("existing", "dev", set())],
     ids=["own", "guest", "existing"],
 )
 def test_claims_of_other_environments_do_not_count(api, client, provider, lease, found):
@@ -134,7 +135,7 @@ def test_a_host_and_its_guest_leave_each_other_s_claims_alone(api, client):
         namespace(api, name)
     host = Home("local", "kind", Path(), Path(), "kube-system", "shop", lease="local")
     guest = Home("local-prod", "kind", Path(), Path(), "kube-system", "shop-local-prod", host="local", lease="local-prod")
-    assert searched(host, [], client, ["local-prod"]) == ["default", "postgres", "shop"]
+    assert searched(host, [], client, ["local-prod"]) == [*OF_KUBERNETES, "postgres", "shop"]
     assert searched(guest, ["postgres-local-prod"], client) == ["postgres-local-prod", "shop-local-prod"]
 
 

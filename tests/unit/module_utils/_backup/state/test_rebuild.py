@@ -30,7 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets.model im
 from ansible_collections.slipway.platform.plugins.module_utils._serving.scene import shape
 from ansible_collections.slipway.platform.plugins.module_utils._team import cache
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
-from support import kube_api, vault
+from support import kube_fake, vault
 from support.actions import run
 
 CLAIM = "/api/v1/namespaces/shop/persistentvolumeclaims/shop-files"
@@ -54,7 +54,7 @@ class Shop:
 
     def lose_all(self) -> None:
         shutil.rmtree(self.folder / "state", ignore_errors=True)
-        self.api = self.stack.enter_context(kube_api.running())
+        self.api = self.stack.enter_context(kube_fake.running())
         self.kubeconfig = self.api.kubeconfig(self.folder)
         self.client = Client(connect(self.kubeconfig))
         for name in ("kube-system", "shop"):
