@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import marshal
 import os
@@ -86,7 +87,15 @@ def keep(cache: Path, writes: bool) -> Callable[[], object]:
             (lasting if (filename or source_file()).startswith(_OWN) else passing).add(key, marshal.dumps(code))
         return marshal.loads(known[key])
 
+    def execute(source: str, *scopes: Any) -> None:
+        """Python writes the methods of each dataclass as a text, and compiles it at each import. The text has only the names of fields."""
+        key = hashlib.sha256(ascii((sys.version, sys.flags.optimize, source)).encode()).digest()
+        if key not in known:
+            lasting.add(key, marshal.dumps(compile(source, "<string>", "exec", dont_inherit=True)))
+        exec(marshal.loads(known[key]), *scopes)
+
     environment.compile = compile_once
+    vars(dataclasses)["exec"] = execute
     return lambda: (passing.read(), lasting.read())
 
 

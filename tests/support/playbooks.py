@@ -19,6 +19,16 @@ from support.tree import CHECKOUT
 
 HERE = ("-i", "localhost,", "-c", "local")  # for playbooks that need no inventory
 _LOOKS = 0.1  # seconds between two calls of what goes on meanwhile
+WITHOUT_PRIVATE_NAMES = """
+import builtins
+
+def without_private_names(name, globals=None, *rest, usual=builtins.__import__, **more):
+    if name.startswith("ansible._internal") and (globals or {}).get("__name__", "").startswith("ansible_collections.slipway."):
+        raise ImportError(name)
+    return usual(name, globals, *rest, **more)
+
+builtins.__import__ = without_private_names
+"""
 
 
 def ansible_playbook(
@@ -58,6 +68,12 @@ def ansible_playbook(
             os.killpg(started.pid, signal.SIGKILL)
             raise
     return subprocess.CompletedProcess(command, started.returncode, shown, "")
+
+
+def without_private_names(folder: Path) -> dict[str, str]:
+    """Return the variables of a run in which Slipway can import nothing of ``ansible._internal``, as after an update of Ansible that moves it."""
+    (folder / "sitecustomize.py").write_text(WITHOUT_PRIVATE_NAMES)
+    return {"PYTHONPATH": str(folder)}
 
 
 @contextmanager

@@ -1,49 +1,45 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A run compiles no code that an earlier one has compiled, and gives the same values. Run this file with each new release of ansible-core."""
+"""A run compiles no code that an earlier one has compiled, and gives the same values. tests/ansible_releases runs this file with other releases."""
 
 from __future__ import annotations
 
 import json
 import random
+import socket
 from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.plugin_utils._templates import Entries
-from support.playbooks import HERE, ansible_playbook
+from support.playbooks import HERE, WITHOUT_PRIVATE_NAMES, ansible_playbook
 
 WATCH = """
-import builtins, os, sys
+import os, sys
 
 def note(event, arguments):
     if event == "compile":
         with open(os.environ["COMPILED"], "a") as log:
             print("a template of the collection" if "__slipway_" in str(arguments[0]) and arguments[1] == "<template>" else arguments[1], file=log)
 
-def without_private_names(name, globals=None, *rest, usual=builtins.__import__, **more):
-    if name.startswith("ansible._internal") and (globals or {}).get("__name__", "").endswith("plugin_utils._templates"):
-        raise ImportError(name)
-    return usual(name, globals, *rest, **more)
-
 sys.addaudithook(note)
-if os.environ["PRIVATE_NAMES"] == "missing":
-    builtins.__import__ = without_private_names
 """
+WITHOUT_TEMPLATES = WITHOUT_PRIVATE_NAMES.replace("slipway.", "slipway.platform.plugins.plugin_utils._templates")
 OURS, SECRET = "a template of the collection", "a-password-in-a-template"
 
 
 def run(folder, *arguments, private_names="present"):
     """Return the output of a run, and the files that Python compiled for it."""
-    (folder / "sitecustomize.py").write_text(WATCH)
+    (folder / "sitecustomize.py").write_text(WATCH + (WITHOUT_TEMPLATES if private_names == "missing" else ""))
     (folder / "slipway").mkdir(exist_ok=True)
     (log := folder / "compiled").write_text("")
-    environ = {"PYTHONPATH": str(folder), "COMPILED": str(log), "PRIVATE_NAMES": private_names, "XDG_CACHE_HOME": str(folder), "PYTHONDONTWRITEBYTECODE": ""}
+    environ = {"PYTHONPATH": str(folder), "COMPILED": str(log), "XDG_CACHE_HOME": str(folder), "PYTHONDONTWRITEBYTECODE": ""}
     return ansible_playbook(*arguments, environ=environ).stdout, log.read_text().splitlines()
 
 
 def status(folder, *arguments, **how):
     given = {"slipway_state_dir": str(folder / "state"), "slipway_namespace": f"{{{{ '{SECRET}' }}}}"}
-    (folder / "own.json").write_text(json.dumps(given))
+    with socket.create_server(("127.0.0.1", 0)) as free:  # at the usual port, a run would find this machine's own cluster
+        (folder / "own.json").write_text(json.dumps(given | {"kind_api_port": free.getsockname()[1]}))
     shown, compiled = run(folder, "playbooks/status.yml", "-i", "local", "-e", f"@{folder}/own.json", *arguments, **how)
     assert "environment local does not exist yet" in shown
     assert "DEPRECATION" not in shown
@@ -55,6 +51,7 @@ def test_a_second_run_compiles_only_the_templates_of_the_user(tmp_path: Path) ->
     assert usual == first == second
     assert always.count("<template>") > once.count("<template>"), "tasks share the templates of a run"
     assert once.count(OURS) > again.count(OURS) == 0
+    assert once.count("<string>") > again.count("<string>") + 100, "the methods of dataclasses"
     assert not [each for each in again if "/module_utils/_inventory/" in each]
     kept = tmp_path / "slipway/templates"
     assert kept.stat().st_mode & 0o777 == 0o600
