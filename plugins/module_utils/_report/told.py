@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._report.run impor
 Result = Mapping[str, Any]
 _PREFIX = "slipway.platform."
 _STATUS, _SUMMARY, _ROLLOUT, _COSTS = "promotion_status", "summary", "rollout", "cost_info"
-_PLAN = "promotion_plan"
+_PLAN, _WHOLE_STATUS = "promotion_plan", "environment_status"
 _ORDER = (Verdict.BAD, Verdict.UNKNOWN, Verdict.NOT_YET, Verdict.GOOD)
 
 
@@ -68,7 +68,7 @@ _GOOD: Mapping[str, Callable[[Result], Iterator[Judged]]] = {
 
 def is_telling(module: str) -> bool:
     """Return whether ``Telling`` reads a module's results. ``module``: its full name."""
-    return module.removeprefix(_PREFIX) in (_STATUS, _SUMMARY, _ROLLOUT, _COSTS, *_GOOD)
+    return module.removeprefix(_PREFIX) in (_STATUS, _WHOLE_STATUS, _SUMMARY, _ROLLOUT, _COSTS, *_GOOD)
 
 
 class Telling:
@@ -87,6 +87,8 @@ class Telling:
         results = [one for one in result.get("results") or [result] if "findings" in one or "summary" in one]
         if name == _ROLLOUT:
             self._judged[name] = list(_rollouts(result))
+        elif name == _WHOLE_STATUS:
+            self.status = result.get("versions")
         elif name == _COSTS:
             self.costs = result if "saving" in result else None
         elif name in _GOOD:
