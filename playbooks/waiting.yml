@@ -5,9 +5,7 @@
 - name: List the waiting promotions
   hosts: all
   gather_facts: false
-  vars_files: [vars.yml, vars/promotion.yml]
-  module_defaults:
-    slipway.platform.promotion_waiting: "{{ __promotion_waiting }}"
+  vars_files: [vars.yml]
   tasks:
     - name: Check the inventory
       ansible.builtin.import_tasks: tasks/inventory.yml
@@ -24,9 +22,11 @@
 
     - name: Read the waiting promotions
       slipway.platform.promotion_waiting:
+        store: "{{ slipway.store }}"
+        namespace: "{{ slipway_namespace }}"
+        directory: "{{ slipway_state_dir }}"
         withdraw: "{{ withdraw | default('') }}"
         service: "{{ service | default('') }}"
-        store_optional: false
       register: __promotion_listed
 
     - name: Show the waiting promotions

@@ -25,10 +25,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._door.place impor
 from ansible_collections.slipway.platform.plugins.module_utils._door.words import Line
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._verbs import SECRET, VERBS
+from ansible_collections.slipway.platform.plugins.module_utils._verbs import SECRET, VERBS, only_reads
 
 MISTAKE, FAILED, INTERRUPTED = 2, 125, 130
 """Exit statuses. Docker uses 125 for its own failures, too, so that they differ from those of most programs."""
+
+_DIRECT = Path(__file__).parents[2] / "plugin_utils/_direct_start.py"
 
 _READING = (
     *("api-resources", "api-versions", "auth can-i", "auth whoami", "cluster-info", "describe", "diff", "events", "explain", "get", "help", "logs"),
@@ -70,7 +72,10 @@ def _become(argv: Sequence[str]) -> NoReturn:
 
 def _play(place: Place, playbook: str, variables: Mapping[str, str]) -> NoReturn:
     os.chdir(place.project)
-    _become(place.playbook(playbook, {name: value for name, value in variables.items() if value}))
+    given = {name: value for name, value in variables.items() if value}
+    python = Path(place.ansible).resolve().with_name("python")
+    direct = [str(python), "-P", str(_DIRECT)] if only_reads(playbook, given) and python.exists() else []
+    _become([*direct, *place.playbook(playbook, given)])
 
 
 def _file(line: Line, standard: int) -> str:
