@@ -41,7 +41,8 @@ from ansible_collections.slipway.platform.plugins.plugin_utils._shown import Sho
 
 class LookupModule(EnvironmentLookup):
     def run(self, terms: Sequence[str], variables: Mapping[str, Any], selected: bool = False, **_: Any) -> list[dict[str, dict[str, str]]]:
-        shown = Shown(variables, lambda template: self.value({"template": template}, "template"))
+        # An unknown setting must never equal the recorded one, or a plan would hide its change.
+        shown = Shown(variables, lambda template: self.value({"template": template}, "template"), "(hidden)" if selected else "(unknown)")
         parts = infrastructure.settings(self.environment(variables), shown, Path(__file__).parents[2] / "roles")
         if not selected:
             return [parts]

@@ -4,26 +4,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.check import Variable
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
 
 LATER = object()
 """A value that can't be evaluated yet. The module that gets it checks it."""
 
 
-def refused(given: Mapping[str, Variable], value: Callable[[str], Any], catalogue: Catalogue, roles: Collection[str]) -> Iterator[str]:
-    """Yield a mistake for each input that Ansible's validation of these roles would refuse. It shows no value, since that may be a secret."""
-    for name, variable in given.items():
-        role = catalogue.roles.get(name)
-        if role in roles and (variable.typed or name not in catalogue.derived) and (found := value(name)) is not LATER:
-            option = catalogue.inputs[name]
-            if not _accepts(name, option, found):
-                form = f"one of {', '.join(map(repr, option['choices']))}" if "choices" in option else f"a value of the type {option.get('type', 'str')}"
-                yield f"{name}: the role {role} refuses this value, or a part of it; write {form} as in the role's reference, or leave it out"
+def refused(values: Mapping[str, Any], catalogue: Catalogue) -> Iterator[str]:
+    """Yield a mistake for each input that Ansible's validation of its role would refuse. It shows no value, since that may be a secret."""
+    for name, value in values.items():
+        option = catalogue.inputs[name]
+        if value is not LATER and not _accepts(name, option, value):
+            form = f"one of {', '.join(map(repr, option['choices']))}" if "choices" in option else f"a value of the type {option.get('type', 'str')}"
+            yield f"{name}: the role {catalogue.roles[name]} refuses this value, or a part of it; write {form} as in the role's reference, or leave it out"
 
 
 def _accepts(name: str, option: Mapping[str, Any], value: Any) -> bool:

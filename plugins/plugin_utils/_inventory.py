@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -24,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils import _inputs, _
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import evaluated
 
 _COLLECTION = Path(__file__).parents[2]
+_OWN = tuple(f"{folder}/{part}/" for folder in (_COLLECTION, _COLLECTION.resolve()) for part in ("roles", "playbooks"))
 _EXPRESSION = re.compile(r"\{[{%].*?[%}]\}", re.DOTALL)
 _UNDEFINED = re.compile(r"'(\w+)' is undefined")
 
@@ -39,7 +39,13 @@ def judge(arguments: dict[str, Any], variables: Mapping[str, Any], loader: DataL
 
 def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Templar, others: Sequence[str] = (), roles: Sequence[str] = ()) -> Verdict:
     """Check the variables of a task. ``typed``: those of ``-e``. ``others``: the mistakes that other checks found. ``roles``: those to validate."""
-    own = tuple(f"{folder}/{part}/" for folder in (_COLLECTION, _COLLECTION.resolve()) for part in ("roles", "playbooks"))
+    catalogue, reader = Catalogue.of(_COLLECTION), _Reader(variables, templar)
+    named = {re.split(r"\W", text, maxsplit=1)[0] for text in others}
+    inputs = [name for name in variables if catalogue.roles.get(name) in roles and name not in named]
+    chosen = [name for name in inputs if name in typed or not (name in catalogue.derived or _is_own(_origin(name, variables[name], False)))]
+    others = [*others, *_inputs.refused({name: reader.whole(name) for name in chosen}, catalogue)]
+    if _shown.origin_of is None:
+        return _shown.unchecked(variables, others)
     folder = Path(variables["inventory_dir"]) if variables.get("inventory_dir") else None
     sources, member_of = files.Files(Path.cwd()), ["all", *variables.get("group_names", ())]
     origins = {str(name): _origin(name, value, name in typed) for name, value in (*variables.items(), *typed.items())}
@@ -47,18 +53,19 @@ def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Tem
     paths = [Path(variables["inventory_file"]), *files.of_groups(folder, member_of)] if folder else []
     constants = (name for name in origins if isinstance(variables[name], bool | None) and name not in typed)
     origins |= {name: found for name in constants if (found := sources.last_with(name, paths))}
-    reader = _Reader(variables, templar)
-    given = {name: reader.variable(name, origin, name in typed) for name, origin in origins.items() if origin and not origin.file.startswith(own)}
+    given = {name: reader.variable(name, origin, name in typed) for name, origin in origins.items() if origin and not _is_own(origin)}
     settings = Settings.read(lambda name: evaluated(templar, variables, name) if name in providers.CHOICES else None)
     inventory = check.Inventory(given, reader.value, settings, folder, list(variables.get("groups", ())), member_of)
-    catalogue, named = Catalogue.of(_COLLECTION), {re.split(r"\W", text, maxsplit=1)[0] for text in others}
-    refused = _inputs.refused({name: each for name, each in given.items() if name not in named}, reader.whole, catalogue, roles)
-    return check.check(inventory, catalogue, sources, [*others, *refused])
+    return check.check(inventory, catalogue, sources, others)
+
+
+def _is_own(origin: files.Origin | None) -> bool:
+    return origin is not None and origin.file.startswith(_OWN)
 
 
 def _origin(name: str, value: Any, typed: bool) -> files.Origin | None:
     """Return None for a variable of Ansible itself."""
-    origin = Origin.get_tag(value) or Origin.get_tag(name)
+    origin = _shown.origin_of and (_shown.origin_of(value) or _shown.origin_of(name))
     if origin and origin.path:
         return files.Origin(origin.path, origin.line_num or 0)
     return files.Origin(files.COMMAND_LINE) if typed else files.Origin("the inventory") if origin else None

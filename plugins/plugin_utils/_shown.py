@@ -10,15 +10,23 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any
 
 import jinja2
-from ansible._internal._datatag._tags import Origin
 from ansible.parsing.vault import VaultHelper, is_encrypted
+from ansible.utils.display import Display
+from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Verdict
+
+try:
+    from ansible._internal._datatag._tags import Origin
+
+    origin_of: Callable[[Any], Any] | None = Origin.get_tag
+except (ImportError, AttributeError):  # the name is private. Without it, any value may come from an encrypted file, so none is shown
+    origin_of = None
 
 _TEMPLATE = re.compile(r"\{[{%#]")
 _REFERENCE = re.compile(r"\{\{\s*(\w+)\s*\}\}")
@@ -26,17 +34,26 @@ _OF_THE_RUN = re.compile(r"lookup|query|q|now|vars|hostvars|slipway|(ansible|inv
 _CONFIDENTIAL = re.compile(r"(password|passwd|token|credentials?|(api|secret|private|access)[-_]?key|client[-_]?secret)\Z", re.IGNORECASE)
 _LOGIN = re.compile(r"(?<=://)[^/@\s]+@")
 HIDDEN = "(hidden)"
+_NO_ORIGIN = "this release of ansible-core does not tell Slipway which values come from encrypted files"
+_ADVICE = "update Slipway, or install the release of its requirements.lock"
 
 
 @dataclass(frozen=True)
 class Shown:
-    """``variables``: as Ansible holds them, not evaluated. ``evaluate``: returns the result of a template."""
+    """``variables``: as Ansible holds them, not evaluated. ``evaluate``: returns the result of a template.
+
+    ``unknown``: stands for each variable if Ansible does not tell where values come from.
+    """
 
     variables: Mapping[str, Any]
     evaluate: Callable[[str], Any]
+    unknown: str = HIDDEN
 
     def __call__(self, name: str) -> Any:
         """Return a variable; None if it is not set."""
+        if origin_of is None:
+            Display().warning(f"{_NO_ORIGIN}, so plans show no settings, and count all as changed; {_ADVICE}")
+            return None if self.variables.get(name) is None else self.unknown
         return self._shown(self.variables.get(name), name, (name,))
 
     def _shown(self, value: Any, key: str, above: tuple[str, ...]) -> Any:
@@ -77,8 +94,16 @@ def is_confidential(name: str) -> bool:
 
 def is_typed_template(value: Any) -> bool:
     """Return whether a value is a template from the command line, where a script may have put the name of a tag."""
-    origin = Origin.get_tag(value)
-    return isinstance(value, str) and bool(_TEMPLATE.search(value) or value.startswith("#jinja2:")) and origin is not None and not origin.path
+    if not (isinstance(value, str) and (_TEMPLATE.search(value) or value.startswith("#jinja2:"))):
+        return False
+    return origin_of is None or ((origin := origin_of(value)) is not None and not origin.path)
+
+
+def unchecked(variables: Mapping[str, Any], mistakes: Sequence[str]) -> Verdict:
+    """Stand in for the check of the inventory, which needs ``origin_of``. The mistakes of other checks lose the value of the variable that they begin with."""
+    names = {text: re.split(r"\W", text, maxsplit=1)[0] for text in mistakes}
+    told = [f"{name} is not valid; compare it with the reference of the inventory's variables" if name in variables else text for text, name in names.items()]
+    return Verdict(told, [f"{_NO_ORIGIN}, so the inventory is not checked; {_ADVICE}"])
 
 
 def _names(value: Any) -> list[str] | None:
@@ -107,7 +132,9 @@ def _without_credentials(value: Any, key: str) -> Any:
 
 def ciphertext(value: Any) -> str:
     """Return the encrypted text of a value, or of the whole file that it comes from; "" if there is none."""
-    origin = Origin.get_tag(value)
+    if origin_of is None:
+        return HIDDEN
+    origin = origin_of(value)
     return str(VaultHelper.get_ciphertext(value, with_tags=False) or (_encrypted_file(origin.path) if origin and origin.path else ""))
 
 

@@ -8,7 +8,7 @@ import random
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from support.playbooks import ansible_playbook
+from support.playbooks import ansible_playbook, without_private_names
 from support.tree import CHECKOUT
 
 SECRET = "hunter2-of-the-test"
@@ -43,7 +43,7 @@ def inline(text):
     return "inline: !vault |\n" + "".join(f"  {line}\n" for line in encrypted(text).splitlines())
 
 
-def settings(root, vaulted, hosts):
+def settings(root, vaulted, hosts, environ=None):
     """Return the settings of each host, whose variables are the common ones with its own."""
     for folder in ("group_vars/all", "host_vars", "out", "charts/cache"):
         (root / folder).mkdir(parents=True)
@@ -52,7 +52,7 @@ def settings(root, vaulted, hosts):
     for name, text in files.items():
         (root / name).write_text(text)
     arguments = ("-i", root / "hosts", root / "play.yml", "--vault-password-file", root / "password")
-    done = ansible_playbook(*arguments, extra={"out": str(root / "out")}, environ={"HOOK": f"{SECRET}{root}", "USER": root.name})
+    done = ansible_playbook(*arguments, extra={"out": str(root / "out")}, environ={"HOOK": f"{SECRET}{root}", "USER": root.name, **(environ or {})})
     assert done.returncode == 0, done.stdout
     return {name: (root / "out" / name).read_text() for name in hosts}
 
@@ -75,3 +75,23 @@ def test_settings_differ_with_every_change_and_with_nothing_else(tmp_path):
     assert [name for name, text in found.items() if SECRET in text or "another" in text or str(tmp_path) in text] == []
     assert json.loads(found["helper"])["postgres"] == {"postgres_instance_class": '"db.m7g.large"'}
     assert settings(tmp_path / "bob", vaulted, {"same": "{}"})["same"] == found["same"]
+
+
+@pytest.mark.slow
+def test_without_the_origin_of_values_none_is_shown(tmp_path):
+    environ = without_private_names(tmp_path)
+    vaulted = {"group_vars/all/inline.yml": inline(SECRET), "group_vars/all/vault.yml": encrypted(f"in_file: {SECRET}\nslipway_domain: {SECRET}")}
+    found = settings(tmp_path / "ada", vaulted, {"one": "{}"}, environ)["one"]
+    assert SECRET not in found
+    assert json.loads(found)["postgres"] == {"postgres_instance_class": '"(unknown)"'}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("missing", [False, True], ids=["with the origin", "without it"])
+def test_a_mistake_in_an_encrypted_file_is_named_without_its_value(tmp_path, missing):
+    (tmp_path / "vault.yml").write_text(encrypted(f"slipway_namespace: {SECRET}_"))
+    (tmp_path / "password").write_text("password")
+    arguments = ("playbooks/access.yml", "-i", "local", "-e", f"@{tmp_path}/vault.yml", "--vault-password-file", tmp_path / "password")
+    done = ansible_playbook(*arguments, extra={"slipway_state_dir": str(tmp_path)}, environ=without_private_names(tmp_path) if missing else {})
+    assert (done.returncode, "slipway_namespace is not valid" in done.stdout, SECRET in done.stdout) == (2, True, False), done.stdout
+    assert ("the inventory is not checked" in " ".join(done.stdout.split())) == missing
