@@ -66,7 +66,7 @@ def mistakes(spec: Mapping[str, Any], checked: ValidationResult) -> str:
 def inputs(task: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the inputs of the task's role if it is one of Slipway's, because some become part of a text before a module receives them."""
     role = getattr(task, "_role", None)
-    if role is None or role._role_collection != "slipway.platform":
+    if role is None or getattr(role, "_role_collection", "") != "slipway.platform" or not hasattr(role, "_role_name"):
         return {}
     return {name: value for name, value in variables.items() if name.startswith(f"{role._role_name}_")}
 

@@ -62,7 +62,8 @@ def is_local(connection: Any) -> bool:
 def _is_controller(name: str, connection: Any) -> bool:
     if is_local(connection):
         return True
-    reached = connection._play_context
+    if (reached := getattr(connection, "_play_context", None)) is None:
+        return name in constants.LOCALHOST
     own = {*constants.LOCALHOST, socket.gethostname()}
     # Virtual machines are often reached at another port of this one.
     return (name in constants.LOCALHOST or reached.remote_addr in own) and reached.port in (None, 22)
