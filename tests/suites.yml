@@ -44,6 +44,17 @@ shared: [requirements*, scripts/bootstrap]
 unseen:
   molecule/*/molecule.yml: [.config/molecule, molecule/default/create.yml, molecule/default/destroy.yml, molecule/inventory, molecule/shared]
   playbooks/vars.yml: [ansible.cfg]
+  plugins/module_utils/_door/main.py: [plugins/plugin_utils/_direct_start.py]
+  plugins/module_utils/_status/task.py:
+    - plugins/action/backup_copy.py
+    - plugins/action/backup_status.py
+    - plugins/action/lease.py
+    - plugins/action/promotion_ledger.py
+    - plugins/action/promotion_status.py
+    - plugins/action/promotion_waiting.py
+    - plugins/action/rollout.py
+    - plugins/action/tree_info.py
+    - plugins/action/unused_data.py
   plugins/module_utils/_observability/start_page.py: [docs/runbooks]
   plugins/plugin_utils/_inventory.py: [roles/*/meta/argument_specs.yml]
   scripts/rehearse: [simulator/rehearsal]
@@ -164,6 +175,7 @@ suites:
       - tests/unit/module_utils/_project
       - tests/unit/module_utils/_report
       - tests/unit/module_utils/_run
+      - tests/unit/module_utils/_status
       - tests/unit/module_utils/_team
       - tests/unit/module_utils/test_*.py
       - tests/unit/conformance
@@ -199,6 +211,11 @@ suites:
     slow: [tests/unit/roles/test_go_*.py]
     cost: 40
     fresh: 500 # compiles client-go, for snapshots and for upstream's engine of network policies
+  ansible-releases:
+    command: pytest -q --numprocesses=0 tests/ansible_releases
+    reads: [meta/runtime.yml, tests/ansible_releases]
+    cost: 350 # measured
+    fresh: 40
 
   # --- roles, with their deep checks
   amqp: {scenario: amqp, cost: 180}

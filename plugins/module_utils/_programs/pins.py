@@ -66,6 +66,19 @@ PACKAGES: dict[str, Conda | Debian] = {
     "vault": Conda("vault-2.0.1-hfc2019e_0.conda", "c76ca68dffd0ef1a685e5261e1e4ab9b40afc7e45ddc599b39cd65eddaef3f95", ("vault",)),
 }
 
+# Only tests run it: the newest ansible-core needs a newer Python than Debian 12 has. The others are the libraries of its modules.
+PYTHON = (
+    Conda("python-3.13.16-hf47f18c_102_cp313.conda", "38d9b47548304992a6bcdc9bc5472730a77178047ecee142381acf626984c5d2", ()),
+    Conda("openssl-3.6.5-h781a0a9_0.conda", "9c1533f1cf784f0e250919c0c9762d0b0e6bc727a79290ffb7cea1ceca1d038c", ()),
+    Conda("libzlib-1.3.2-h25fd6f3_3.conda", "eb8a0db0aa570124f7d2a93d7c7f596e3390df5e047818d873baad32985fc736", ()),
+    Conda("libuuid-2.42.4-hcfc3c73_0.conda", "f34b8d1de9a2bf62476d8608057d9b8a918d97444236dc53a47128f2fae79041", ()),
+    Conda("libmpdec-4.0.0-hb03c661_2.conda", "46820b4a835e175940ae20bec00fdddaff804cda27a1408ab1b95e77a2196437", ()),
+    Conda("liblzma-5.8.3-hb03c661_1.conda", "9787df8c22a59c9a70d3e5a10db9ad663485e75e9ccc3f09bd092cb7b95e0dab", ()),
+    Conda("libffi-3.7.0-h81df57d_1.conda", "c8c7583ef063bc3c430f1d48298e5ad24f796a35c22ed5b14183325825a61106", ()),
+    Conda("libexpat-2.8.5-hd2095e1_0.conda", "6de73033a7c5f712c9c5a54124e4581e025691029835e5bceaf10a333a7e7bc0", ()),
+    Conda("bzip2-1.0.8-hda65f42_10.conda", "1a0d382c515ebf55f8ee1f38c8b81bc95af5c2acc42ad53b66bc5df932032f96", ()),
+)
+
 
 @dataclass(frozen=True)
 class Postgres:
