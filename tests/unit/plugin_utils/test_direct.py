@@ -73,7 +73,7 @@ def prod(tmp_path_factory):
         running.created()
         running.gates({"approvals": {"quorum": 1, "from": ["ada"]}})
         running.build("build-1")
-        running.ask("v1.1.0-rc.1", "build-1")
+        running.ask("v1.1.0-rc.1", "build-1", requester="{{ 6 * 7 }}")
         yield running
 
 
@@ -112,6 +112,7 @@ def test_the_waiting_promotions_are_those_of_the_playbook(project):
     shown, forked = project.verb("waiting")
     assert (shown, forked) == (project.playbook("waiting"), False)
     assert "v1.1.0-rc.1" in shown[1]
+    assert "{{ 6 * 7 }}" in shown[1], "text of others is no template"
     assert project.verb("waiting", "--withdraw", "v9.0.0")[1], "it may change the environment"
 
 
