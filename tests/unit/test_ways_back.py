@@ -46,5 +46,5 @@ def test_a_lift_needs_a_rejection(prod):
     given = {"image": f"{prod.host}/shop:build-1", "reason": "a wrong test"}
     assert "nothing to lift" in prod.run("reject", ends=2, lift="true", **given)
     prod.run("reject", ends=0, **given)
-    assert "by ci: a wrong test" in prod.run("reject", ends=0, lift="true", **given)
+    assert "by ci: a wrong test" in " ".join(prod.run("reject", ends=0, lift="true", **given).split())  # Ansible folds the line by the length of the name
     assert "changed=0" in prod.run("reject", ends=0, lift="true", **given)
