@@ -126,6 +126,7 @@ def test_creation(step: Step) -> None:
     said = step.walk("Create the environments")
     assert "./slipway " in "".join(said["make local-prod"].splitlines()[-LAST_LINES:])
     assert subprocess.run(["git", "status", "--porcelain"], cwd=FIRST, capture_output=True, text=True, check=True).stdout == ""
+    step.types("make local", "settle", FIRST)  # the first run as the dev of its guests has changes
     again = step.types("SLIPWAY_OUTPUT=ansible ANSIBLE_DISPLAY_SKIPPED_HOSTS=true make local", "again", FIRST)
     [(changed, skipped)] = re.findall(r"changed=(\d+) .* skipped=(\d+)", again)
     tasks = re.findall(r"^TASK \[.*", again, re.MULTILINE)
