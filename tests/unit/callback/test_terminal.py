@@ -64,8 +64,9 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("terminal")
     collection = folder / "ansible_collections/slipway/platform"
     shutil.copytree(CHECKOUT / "plugins/callback", collection / "plugins/callback")
-    for name in ("module_utils", "plugin_utils", "modules", "lookup"):
-        (collection / "plugins" / name).symlink_to(CHECKOUT / "plugins" / name)
+    for plugins in (CHECKOUT / "plugins").iterdir():
+        if plugins.name not in ("action", "callback"):
+            (collection / "plugins" / plugins.name).symlink_to(plugins)
     for name, text in {"plugins/action/release.py": ACTION, "playbooks/site.yml": OURS}.items():
         (collection / name).parent.mkdir()
         (collection / name).write_text(text)
