@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from pathlib import Path
 from typing import Any
 
@@ -39,7 +40,8 @@ class CallbackModule(CallbackBase):
     def _note_steps(self, task: Any, included: list[Any]) -> None:
         """Note a step that its list left out like a skipped task, since Ansible never hears of it."""
         role = task.get_name().removesuffix(task.name)
-        listed = [step for name, steps in task.vars.items() if name.endswith("_steps") for step in steps if isinstance(step, dict)]
+        lists = re.findall(r"(\w+) \| slipway\.platform\.steps", str(task.loop))
+        listed = [step for name in lists for step in task.vars.get(name, ()) if isinstance(step, dict)]
         conditions = {file: str(condition).strip("{} ") for step in listed for file, condition in step.items()}
         for file in [*conditions, *(each for each in included if isinstance(each, str) and each.endswith(".yml"))]:
             name = role + file.removeprefix("tasks/")
