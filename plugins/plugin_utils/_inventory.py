@@ -16,7 +16,7 @@ from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._inventory import check, files, providers
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Judge, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Judge, Verdict, variable_of
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.values import UNKNOWN
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
 from ansible_collections.slipway.platform.plugins.plugin_utils import _inputs, _numbers, _shown
@@ -40,7 +40,7 @@ def judge(arguments: dict[str, Any], variables: Mapping[str, Any], loader: DataL
 def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Templar, others: Sequence[str] = (), roles: Sequence[str] = ()) -> Verdict:
     """Check the variables of a task. ``typed``: those of ``-e``. ``others``: the mistakes that other checks found. ``roles``: those to validate."""
     catalogue, reader = Catalogue.of(_COLLECTION), _Reader(variables, templar)
-    named = {re.split(r"\W", text, maxsplit=1)[0] for text in others}
+    named = {variable_of(text) for text in others}
     inputs = [name for name in variables if catalogue.roles.get(name) in roles and name not in named]
     chosen = [name for name in inputs if name in typed or not (name in catalogue.derived or _is_own(_origin(name, variables[name], False)))]
     others = [*others, *_inputs.refused({name: reader.whole(name) for name in chosen}, catalogue)]

@@ -19,7 +19,7 @@ from typing import Any
 import jinja2
 from ansible.parsing.vault import VaultHelper, is_encrypted
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Verdict, variable_of
 
 try:
     from ansible._internal._datatag._tags import Origin
@@ -101,7 +101,7 @@ def is_typed_template(value: Any) -> bool:
 
 def unchecked(variables: Mapping[str, Any], mistakes: Sequence[str]) -> Verdict:
     """Stand in for the check of the inventory, which needs ``origin_of``. The mistakes of other checks lose the value of the variable that they begin with."""
-    names = {text: re.split(r"\W", text, maxsplit=1)[0] for text in mistakes}
+    names = {text: variable_of(text) for text in mistakes}
     told = [f"{name} is not valid; compare it with the reference of the inventory's variables" if name in variables else text for text, name in names.items()]
     return Verdict(told, [f"{_NO_ORIGIN}, so the inventory is not checked; {_ADVICE}"])
 

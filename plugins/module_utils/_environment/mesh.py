@@ -56,7 +56,6 @@ def view(environment: Environment) -> dict[str, Any]:
     return {
         "joins": _joins(settings),
         "strict": on and settings.slipway_mesh_mode == "strict",
-        "leaving": leaving(environment),
         "release": {"mode": settings.slipway_mesh_mode, "members": members} if on else {},
         "first": list(charts(environment)) if _joins(settings) and runs["ingress"] else [],
     }

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._servers.types im
 def view(environment: Environment, run: Run, saves_files: bool) -> dict[str, list[str]]:
     """Return ``slipway.steps``. ``keeping``: the steps of the roles that keep something only for a release."""
     settings, results, leaving = environment.settings, environment.results, mesh.leaving(environment)
-    keeping = run.keeping(results, leaving)
+    keeping, tagged = run.keeping(results, leaving), run.tagged
     conditions = {
         "kind": {"kind": settings.runs_cluster},
         "eks": {"eks": settings.cluster_provider == "eks"},
@@ -30,7 +30,7 @@ def view(environment: Environment, run: Run, saves_files: bool) -> dict[str, lis
             "backup": bool(settings.slipway_backups or results.of("backup").get("scheduled")),
         },
     }
-    files = {role: [f"{name}.yml" for name, needed in each.items() if needed and role in run.tagged] for role, each in conditions.items()}
+    files = {role: [f"{name}.yml" for name, needed in each.items() if needed and role in tagged] for role, each in conditions.items()}
     return {
         **files,
         "cluster": files["kind"] + files["eks"],

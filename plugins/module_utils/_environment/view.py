@@ -141,7 +141,6 @@ def _neighbours(environment: Environment, run: Run) -> dict[str, Any]:
     return {
         "gateway": gateway.view(environment, run),
         "dns": dns.view(environment, charts.wanted(environment)),
-        "installs_flux": gitops.installs(environment.settings),
         "flagger": flagger.view(environment),
         "mesh": mesh.view(environment),
         "velero": velero.view(environment),

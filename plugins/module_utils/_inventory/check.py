@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -19,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._document.schema 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import PROVIDERS, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._inventory import files, names, providers, schema, values
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.files import Files, Origin
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Finding, Verdict, Weight
+from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Finding, Verdict, Weight, variable_of
 from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import OWN, SETTINGS, STRICT, Catalogue
 
 _KEEP = f"if the variable is your own, add its name to {OWN}"
@@ -67,8 +66,8 @@ def check(inventory: Inventory, catalogue: Catalogue, sources: Files, others: Se
     found = sorted(set(run.findings()), key=lambda each: each.problem)
     strict = STRICT in inventory.variables and str(inventory.value(STRICT)).lower() in ("true", "yes", "on", "1")
     stops = [each for each in found if each.weight is Weight.ERROR or (strict and each.weight is Weight.DOUBT)]
-    wrong = {_variable(each.problem.path) for each in found if each.weight is Weight.ERROR}
-    placed = [run.placed(text) for text in others if _variable(text) not in wrong and not any(text.endswith(each.problem.message) for each in stops)]
+    wrong = {variable_of(each.problem.path) for each in found if each.weight is Weight.ERROR}
+    placed = [run.placed(text) for text in others if variable_of(text) not in wrong and not any(text.endswith(each.problem.message) for each in stops)]
     return Verdict([*map(str, stops), *placed], [*(str(each) for each in found if each not in stops), *_unheard(inventory)])
 
 
@@ -85,10 +84,6 @@ def _unheard(inventory: Inventory) -> list[str]:
     if receivers or inventory.settings.observer == "existing":
         return []
     return ["this environment has a policy, but its alerts reach nobody: add a receiver to observability_receivers"]
-
-
-def _variable(text: str) -> str:
-    return re.split(r"\W", text, maxsplit=1)[0]
 
 
 @dataclass(frozen=True)
@@ -114,7 +109,7 @@ class _Check:
 
     def placed(self, mistake: str) -> str:
         """Return the mistake of another check with the place of its variable, and without an encrypted value."""
-        name = _variable(mistake)
+        name = variable_of(mistake)
         variable = self.inventory.variables.get(name)
         found = variable and self.sources.variable(name, variable.origin)
         if variable and variable.encrypted:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto
@@ -38,3 +39,8 @@ class Verdict:
 
 Judge = Callable[[Sequence[str]], Verdict]
 """Checks the inventory. It takes the mistakes that other checks found, and returns them among its own."""
+
+
+def variable_of(text: str) -> str:
+    """Return the name with which a mistake or a path begins."""
+    return re.split(r"\W", text, maxsplit=1)[0]
