@@ -37,7 +37,7 @@ def options() -> argparse.ArgumentParser:
     parser.add_argument("names", nargs="*", type=lambda name: FORMER_NAMES.get(name, name), help="steps and suites to run instead of the tier")
     parser.add_argument("--tier", choices=("quick", "changed", "all"), default="quick", help="each has its make target (default: %(default)s)")
     parser.add_argument("--since", default="", metavar="COMMIT", help="select suites by the changes after this commit")
-    parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, run the steps and changed suites that fit into this time")
+    parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, fill this time with steps, changed suites and then others")
     parser.add_argument("--again", action="store_true", help="also run the suites that have passed with the same files")
     parser.add_argument("--list", action="store_true", help="show the plan and run nothing")
     parser.add_argument("--write-costs", action="store_true", help="write the cost of each suite's last pass to the table, and run nothing")
@@ -62,7 +62,9 @@ def choose(selection: Selection, given: argparse.Namespace) -> tuple[list[Suite]
         return [suite for suite in known.values() if suite not in spared], [Outcome(suite, left_out=reason + suite.name) for suite in spared]
     selected = selection.selected(found.paths)
     print(f"Selecting by {found.basis}: {len(found.paths)} files select {len(selected)} of {len(table.suites)} suites.")
-    return quick + (table.in_steps(selected) if quick and given.within is not None else selected), []
+    if quick and given.within is not None:
+        return [*quick, *table.in_steps(selected), *table.in_turn(selected, changes.turn(CHECKOUT))], []
+    return quick + selected, []
 
 
 def start(suite: Suite, command: str, seconds: float) -> tuple[int | None, str]:

@@ -74,7 +74,7 @@ def duration(suite: Suite, previous: Suite | None) -> float:
 
 
 def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:
-    """Return the first suites that fit. Only the table decides this, so a fast machine runs no suite that a slow one would never try.
+    """Return the suites that fit, in their order. Only the table decides this, so a fast machine runs no suite that a slow one would never try.
 
     All steps are planned: the clock decides how far they get. The suites after them share what the steps that fit leave over.
     """
@@ -84,7 +84,7 @@ def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:
         left = seconds - duration(suite, planned[-1] if planned else None)
         fits = suite.quick or (left >= RESERVE and (fits or not suite.after))
         if not fits and not suite.after:
-            break
+            continue
         seconds = left if fits else seconds
         planned.append(suite)
     return planned
@@ -103,8 +103,8 @@ def run(suites: Sequence[Suite], machine: Machine, seconds: float = math.inf) ->
             yield Outcome(suite, left_out=NO_TIME if passed else NO_BASIS)
             continue
         if not cluster_stands and not fits(suite, None):
-            yield from (Outcome(each, left_out=NO_TIME) for each in suites[number:])
-            return
+            yield Outcome(suite, left_out=NO_TIME)
+            continue
         started, busy = machine.clock(), machine.busy()
         try:
             outcome = _outcome(suite, *machine.run(suite, suite.command, deadline - started))

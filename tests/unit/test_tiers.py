@@ -292,6 +292,35 @@ def test_steps_run_in_order_on_one_cluster_and_the_other_suites_get_the_rest():
     assert seen >= {(schedule.NO_BASIS, True), (schedule.NO_TIME, True)}
 
 
+def test_each_suite_that_fits_gets_its_turn_after_the_selected_ones():
+    for chance in map(random.Random, SEEDS):
+        given = document(chance)
+        given["suites"]["node"] = {"command": "run node", "only": ["image"], "cost": 1}
+        table = suites.parse(given)
+        selected = chance.sample([suite for suite in table.suites if not suite.only], 1)
+        others = [suite for suite in table.suites if suite.name not in ("node", *names(selected))]
+        turns = [table.in_turn(selected, turn) for turn in range(2**159, 2**159 + len(table.suites))]
+        assert all(sorted(names(each)) == sorted(names(others)) for each in turns)
+        fitting = {suite.name for suite in others if schedule.duration(suite, None) <= 500}
+        plans = [names(schedule.plan(each, schedule.RESERVE + 500)) for each in turns]
+        assert {plan[0] for plan in plans if plan} == fitting
+        assert all(plans) or not fitting, "a suite that is too long has kept the next ones out"
+
+
+def test_a_suite_that_no_longer_fits_leaves_its_time_to_the_next():
+    machine = schedule.Machine(lambda suite, command, seconds: (0, ""), float, float)
+    outcomes = schedule.run([suites.Suite("long", "a", 9000), suites.Suite("short", "b", 10)], machine, 1000)
+    assert [(each.passed, each.left_out) for each in outcomes] == [(0, schedule.NO_TIME), (1, "")]
+
+
+def test_the_turn_follows_the_commit(origin, tmp_path):
+    git(tmp_path, "clone", "--depth=1", origin.as_uri(), "shallow")
+    before = changes.turn(origin)
+    commit(origin, "next", 23)
+    assert changes.turn(tmp_path / "shallow") == before != changes.turn(origin)
+    assert changes.turn(tmp_path) == 0
+
+
 def test_the_steps_in_the_table_are_those_of_the_path():
     (row,) = (suite for suite in suites.load().suites if suite.steps)
     tests = re.findall(r"^def (test_\w+)", (suites.CHECKOUT / "tests/path/test_path.py").read_text(), re.MULTILINE)
