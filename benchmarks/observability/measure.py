@@ -29,9 +29,10 @@ sys.path[:0] = [str(HERE.parents[1]), str(HERE.parents[2] / "collections"), str(
 
 from machine import described  # noqa: E402  the path is set above
 from support.acme import free_ports  # noqa: E402
-from support.collecting import VICTORIA, Way, get, running, until  # noqa: E402
+from support.collecting import VICTORIA, Way, get, running  # noqa: E402
 from support.go import program  # noqa: E402
 from support.serving import Handler, serving  # noqa: E402
+from support.waiting import until  # noqa: E402
 
 STEP = 15  # seconds between two scrapes
 DAY = 24 * 60 * 60

@@ -9,7 +9,8 @@ import subprocess
 from contextlib import ExitStack
 
 import pytest
-from backups.world import NAMESPACE, STORE, World, flipped, replaced, until
+from backups.world import NAMESPACE, STORE, World, flipped, replaced
+from support.waiting import until
 
 pytestmark = pytest.mark.usefixtures("saved")
 ROWS = "INSERT INTO kept SELECT generate_series(1, 100)"
@@ -34,7 +35,7 @@ def test_sound_backups_pass_twice_and_the_copies_write_nothing_to_the_store(worl
     assert 0 < counts[0] < counts[1]
     assert "@sha256:" in first.outcome["images"]["hello"]
     assert saved() == before
-    until("the copies are deleted", lambda: not world.leftovers())
+    until(lambda: not world.leftovers(), 300, "the copies are deleted")
 
 
 @pytest.mark.parametrize("damage", [lambda _: None, flipped], ids=["missing", "damaged"])
@@ -141,7 +142,7 @@ def test_a_second_drill_is_refused_and_a_killed_one_leaves_nothing(world):
 
     assert world.drill(meanwhile=kill).outcome == {}
     assert (seen[0].status, seen[0].outcome) == (75, {}), seen[0].shown
-    until("the copies are deleted", lambda: not world.leftovers())
+    until(lambda: not world.leftovers(), 300, "the copies are deleted")
 
 
 def test_check_mode_makes_and_records_nothing(world):

@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from backups.world import NAME, World, until
+from backups.world import NAME, World
+from support.waiting import until
 
 _JOB = "--selector=slipway.platform/saves=keeper-data"
 _KEEPER = "--selector=app.kubernetes.io/name=keeper"
@@ -32,7 +33,7 @@ def test_a_volume_is_saved_beside_its_pod_and_without_it(world: World) -> None:
     assert nodes[0] == nodes[1]
     kubectl(world, "scale", "deployment/keeper", "--replicas=0")
     try:
-        until("keeper has stopped", lambda: not kubectl(world, "get", "pods", _KEEPER, "--output=name"))
+        until(lambda: not kubectl(world, "get", "pods", _KEEPER, "--output=name"), 300, "keeper has stopped")
         before = world.files("volume-keeper-data", "snapshots/*")
         run(world, "backup")
         assert set(world.files("volume-keeper-data", "snapshots/*")) - set(before)

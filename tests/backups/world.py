@@ -12,7 +12,6 @@ import json
 import os
 import subprocess
 import threading
-import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -21,6 +20,7 @@ from typing import Any
 
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
+from support.waiting import until
 
 PROJECT = Path(os.environ.get("SLIPWAY_CHECKOUT", CHECKOUT))
 INVENTORY = os.environ.get("SLIPWAY_INVENTORY", Path(__file__).parent / "hosts.yml")
@@ -46,13 +46,6 @@ class Drill:
 
     def passed(self) -> None:
         assert (self.status, self.outcome.get("passed")) == (0, True), self.shown
-
-
-def until(what: str, check: Callable[[], object], seconds: float = 300) -> None:
-    deadline = time.monotonic() + seconds
-    while not check():
-        assert time.monotonic() < deadline, f"{what}: not within {seconds:.0f} s"
-        time.sleep(0.5)
 
 
 class World:
@@ -89,7 +82,7 @@ class World:
     def archived(self, script: str) -> Path:
         """Run statements, and return the store's file with the segment of the log in which they end."""
         segment = self.sql(f"{script};\nSELECT pg_walfile_name(pg_switch_wal());").splitlines()[-1]
-        until(f"the segment {segment} is archived", lambda: self.files("postgres", f"archive/**/{segment}-*.zst"))
+        until(lambda: self.files("postgres", f"archive/**/{segment}-*.zst"), 300, f"the segment {segment} is archived")
         return self.files("postgres", f"archive/**/{segment}-*.zst")[0]
 
     def files(self, repository: str, pattern: str) -> list[Path]:

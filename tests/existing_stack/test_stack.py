@@ -9,8 +9,8 @@ import re
 
 import pytest
 from existing_stack.world import API, HERE, RULE, World
-from support.collecting import until
 from support.tree import CHECKOUT
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 INVENTORY, STATE = HERE / "hosts.yml", CHECKOUT / ".slipway/team"

@@ -18,9 +18,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._local_ca.authori
 from ansible_collections.slipway.platform.plugins.module_utils._local_ca.wanted import Leaf, Request
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.server import Address, Server
 from support import prometheus_operator
-from support.collecting import until
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
+from support.waiting import until
 
 HERE = Path(__file__).parent
 API, NAMESPACE = "monitoring.coreos.com/v1", "team-monitoring"

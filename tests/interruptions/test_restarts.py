@@ -14,7 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from interruptions.world import NODES, REGISTRIES, World, load, run, until
+from interruptions.world import NODES, REGISTRIES, World, load, run
+from support.waiting import until
 
 CALM = 3.0  # seconds of load before and after
 CONTROLLER, *WORKERS = NODES
@@ -48,7 +49,7 @@ def registry_in_a_pull(world: World) -> None:
     world.kubectl("apply", "--filename=-", stdin=json.dumps(_pod(world, image)))
     try:
         pulling = ("get", "events", "--namespace=hello", "--field-selector=involvedObject.name=puller,reason=Pulling", "--output=name")
-        until("the node pulls the image", lambda: world.kubectl(*pulling), 60)
+        until(lambda: world.kubectl(*pulling), 60, "the node pulls the image")
         time.sleep(1)
         os.kill(process, signal.SIGKILL)
         world.kubectl("wait", "--namespace=hello", "--for=condition=Ready", "pod/puller", "--timeout=120s")
@@ -88,20 +89,20 @@ PARTS = {
 
 @pytest.mark.parametrize("name", PARTS)
 def test_the_environment_recovers_by_itself(name: str, world: World, table: list[tuple[str, ...]]) -> None:
-    until("everything is ready", world.is_whole, 180)
+    until(world.is_whole, 180, "everything is ready")
     before = world.visits()
     assert before is not None
     with load(world) as result:
         time.sleep(CALM)
         PARTS[name].restart(world)
         started = time.monotonic()
-        until("the services answer, and find each other", lambda: world.visits() and world.talks(), 240)
-        until("everything is ready", world.is_whole, 240)
+        until(lambda: world.visits() and world.talks(), 240, "the services answer, and find each other")
+        until(world.is_whole, 240, "everything is ready")
         whole = time.monotonic() - started
         time.sleep(CALM)
     table.append((name, f"{result['failed']} of {result['requests']}", f"{result['failed_within']:.1f} s", f"{whole:.0f} s"))
     answered = before + result["outcomes"]["200"]
-    until("the database has every visit", lambda: (world.visits() or 0) >= answered, 20)
+    until(lambda: (world.visits() or 0) >= answered, 20, "the database has every visit")
     assert result["failed"] == 0 or result["failed_within"] < PARTS[name].seconds, json.dumps(result)
 
 
@@ -110,7 +111,7 @@ def test_a_run_starts_an_environment_that_was_switched_off(world: World, tmp_pat
     saving = {"keep": "7d", "store": {"path": str(tmp_path / "store")}}
     done = run(slipway_backups=saving)
     assert done.returncode == 0, done.stdout
-    until("the service answers", world.visits, 60)
+    until(world.visits, 60, "the service answers")
     before = world.visits()
     assert before is not None
     world.podman("kill", *REGISTRIES, *NODES)

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import time
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
 from pathlib import Path
@@ -34,15 +33,6 @@ def run(
 ) -> subprocess.CompletedProcess[str]:
     """Run a playbook as a user does. ``meanwhile``: kill the run when it returns True."""
     return ansible_playbook("-i", INVENTORY, playbook, meanwhile=meanwhile, environ=environ, extra=extra, seconds=900)
-
-
-def until(what: str, check: Callable[[], object], seconds: float) -> float:
-    """Wait until a check succeeds, and return the seconds that it took."""
-    started = time.monotonic()
-    while not check():
-        assert time.monotonic() < started + seconds, f"{what}: not within {seconds:.0f} s"
-        time.sleep(0.5)
-    return time.monotonic() - started
 
 
 class World:

@@ -18,19 +18,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._tree.pullers imp
 from neighbours.world import World
 from support.packages import packaged
 from support.repository import Repository
+from support.waiting import until
 
 NAMESPACE, ROOT = "flux-system", "slipway-neighbours"
 LOGIN = {"username": "flux", "password": "planted-0123456789"}
 _CONTROLLERS = ("source-controller", "kustomize-controller")
-
-
-def until(look, what: str, seconds: int = 600):
-    """Return the first true result."""
-    end = time.monotonic() + seconds
-    while not (found := look()):
-        assert time.monotonic() < end, f"waited {seconds} s for {what}"
-        time.sleep(2)
-    return found
 
 
 class Flux(Repository):
@@ -70,7 +62,7 @@ class Flux(Repository):
             parts = self.parts()
             return all(name in parts and done(parts[name]) for name in suffixes or {"-parts", *parts})
 
-        until(all_done, f"Flux to apply {commit}: see kustomize-controller.log in {self.world.state}")
+        until(all_done, 600, f"Flux to apply {commit}: see kustomize-controller.log in {self.world.state}")
 
 
 def _definitions(world: World):
@@ -95,7 +87,7 @@ def _remove(world: World, objects) -> None:
         kind = client.kind(each["apiVersion"], each["kind"])
         client.delete(kind, None, each["metadata"]["name"])
     for each in objects:
-        until(lambda each=each: not client.get(client.kind(each["apiVersion"], each["kind"]), None, each["metadata"]["name"]), "Flux's objects to go")
+        until(lambda each=each: not client.get(client.kind(each["apiVersion"], each["kind"]), None, each["metadata"]["name"]), 600, "Flux's objects to go")
     client.forget_kinds()
 
 
@@ -106,7 +98,7 @@ def running_flux(world: World, folder: Path):
     objects = [*_definitions(world), {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}}]
     for each in objects:
         world.apply(each)
-    until(lambda: world.client.forget_kinds() or world.client.kind("helm.toolkit.fluxcd.io/v2", "HelmRelease"), "the CRDs")
+    until(lambda: world.client.forget_kinds() or world.client.kind("helm.toolkit.fluxcd.io/v2", "HelmRelease"), 600, "the CRDs")
     (folder / "artifacts").mkdir()
     own = {
         "source-controller": [f"--storage-path={folder / 'artifacts'}", f"--storage-addr={storage}", f"--storage-adv-addr={storage}"],

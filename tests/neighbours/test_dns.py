@@ -20,6 +20,7 @@ from neighbours.world import World
 from support import aws
 from support.alb import Scene
 from support.playbooks import HERE, ansible_playbook
+from support.waiting import until
 
 from simulator.permissions import Permissions
 from simulator.world.alb import definitions
@@ -39,11 +40,8 @@ def add_others(zone: Zone, domain: str) -> dict[str, str]:
     return records
 
 
-def until(look: Callable[[], Any], expected: Any) -> None:
-    ends = time.monotonic() + 180
-    while look() != expected and time.monotonic() < ends:
-        time.sleep(2)
-    assert look() == expected
+def becomes(look: Callable[[], Any], expected: Any) -> None:
+    until(lambda: look() == expected, 180, lambda: f"{look()} becomes {expected}")
 
 
 # --- a cluster with Slipway's own gateway
@@ -65,15 +63,15 @@ def test_records_appear_move_with_a_host_and_go_with_a_service(world: World, tmp
             world.succeed("site.yml", "--tags", "ingress", **on)
             objects = rendered(world, values(settings, world.result("ingress")), "dns-own")
             with installed(world, simulated, objects, tmp_path) as instance, instance.running():
-                until(names, {"hello", "herald"})
+                becomes(names, {"hello", "herald"})
                 moved = [{"name": "hello", "source": "examples/hello", "replicas": 2, "autoscaling": False, "host": "moved.localhost"}]
                 world.succeed("site.yml", "--tags", "ingress,release", **on, slipway_services=moved)
-                until(names, {"moved"})
+                becomes(names, {"moved"})
                 assert not [key for key in zone.records("TXT") if "hello" in key or "herald" in key]
 
                 # The option is off, but the program still runs: it must not publish the address that Traefik reports.
                 world.succeed("site.yml", "--tags", "ingress,release")
-                until(names, {"hello", "herald"})
+                becomes(names, {"hello", "herald"})
             assert "dns" not in world.result("ingress")
             assert others.items() <= zone.records("A", "TXT").items()
         finally:
@@ -184,7 +182,7 @@ def eks(world: World, tmp_path: Path) -> Iterator[Eks]:
         finally:
             for name in names:
                 delete(world, namespace(name))
-            until(left, [])
+            becomes(left, [])
             made.controller.stop()
             gateway_class = {"apiVersion": "gateway.networking.k8s.io/v1", "kind": "GatewayClass", "metadata": {"name": "slipway-alb"}}
             sets = [
@@ -197,7 +195,7 @@ def eks(world: World, tmp_path: Path) -> Iterator[Eks]:
                 delete(world, each)
             # A definition that is still going would take the next test's with it.
             kind = world.client.kind("apiextensions.k8s.io/v1", "CustomResourceDefinition")
-            until(lambda: [each for each in definitions() if world.client.get(kind, None, each["metadata"]["name"])], [])
+            becomes(lambda: [each for each in definitions() if world.client.get(kind, None, each["metadata"]["name"])], [])
 
 
 def test_two_environments_change_over_and_back_and_one_is_removed(eks: Eks) -> None:

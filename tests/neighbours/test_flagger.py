@@ -14,9 +14,10 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.primaries import CANARY
-from neighbours.flux import running_flux, until
+from neighbours.flux import running_flux
 from support.packages import packaged
 from support.tree import CHECKOUT, load_yaml
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 HELLO, HERALD = load_yaml(CHECKOUT / "inventories/local/group_vars/all.yml")["slipway_services"]
@@ -75,7 +76,7 @@ class Team:
             weights.add(self.world.client.get(CANARY, "hello", "herald")["status"]["canaryWeight"])
             return all(name in begun and now[name] in ("Succeeded", "Failed") for name in phases)
 
-        until(ended, "the rollouts")
+        until(ended, 600, "the rollouts")
         events = [each["message"] for each in self.world.client.find(BUILT_IN["", "v1", "Event"], "hello", fields="involvedObject.kind=Canary")]
         assert self.phases() == phases, events
         return weights
@@ -140,9 +141,9 @@ def test_running_services_change_over_without_losing_a_request_or_a_pod(world, t
     with team.losing_nothing("hello"), team.losing_nothing("herald"):
         shown = team.commit("site.yml", "--tags", "charts,release", **team.settings())
         assert "ignores" not in shown
-        until(lambda: team.phases() == {"hello": "Initialized", "herald": "Initialized"}, "Flagger to take over")
+        until(lambda: team.phases() == {"hello": "Initialized", "herald": "Initialized"}, 600, "Flagger to take over")
         assert [team.primary(name)["status"]["readyReplicas"] for name in ("hello", "herald")] == [2, 2]
-        until(lambda: not world.find("v1", "Pod", "hello", "app.kubernetes.io/name in (hello,herald),app.kubernetes.io/component=service"), "the old pods")
+        until(lambda: not world.find("v1", "Pod", "hello", "app.kubernetes.io/name in (hello,herald),app.kubernetes.io/component=service"), 600, "the old pods")
         team.flux.arrived()
     copies = [each for kind in ("Secret", "ConfigMap") for each in world.find("v1", kind, "hello") if each["metadata"]["name"].endswith("-primary")]
     assert not copies
@@ -184,7 +185,7 @@ def test_the_services_leave_flagger_without_losing_a_request(world, team):
     with team.losing_nothing("hello"), team.losing_nothing("herald"):
         team.commit(*WRITE, **team.settings(greeting="Hello again", on=False, NOTE="new"))
         team.flux.arrived()
-        until(lambda: not world.find("v1", "Pod", "hello", "app.kubernetes.io/name in (hello-primary,herald-primary)"), "the primaries to end")
+        until(lambda: not world.find("v1", "Pod", "hello", "app.kubernetes.io/name in (hello-primary,herald-primary)"), 600, "the primaries to end")
     assert [each["metadata"]["name"] for each in world.find("gateway.networking.k8s.io/v1", "HTTPRoute", "hello")] == ["hello-route", "herald-route"]
     assert [each["metadata"]["name"] for each in world.find("v1", "Service", "hello")] == ["hello", "herald"]
     assert "kustomize.toolkit.fluxcd.io/reconcile" not in team.get("v1", "Service", "hello")["metadata"].get("annotations", {})

@@ -19,10 +19,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._sign import cosi
 from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from neighbours.flux import LOGIN, NAMESPACE, running_flux, until
+from neighbours.flux import LOGIN, NAMESPACE, running_flux
 from support import web
 from support.packages import packaged
 from support.tree import CHECKOUT, load_yaml
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 EARLIER = CHECKOUT / "tests/fixtures/tree/earlier-flux.yaml"
@@ -124,7 +125,7 @@ def test_the_inventory_points_flux_at_the_tree(world, flux):
     assert {each["spec"]["sourceRef"]["name"] for each in flux.parts().values()} == {"slipway-neighbours"}
     assert identities(world) == before
     assert [each["manager"] for each in deployment(world, "hello")["metadata"]["managedFields"] if each["operation"] == "Apply"] == ["kustomize-controller"]
-    until(lambda: "Hello" in answer(world, "hello") and answer(world, "herald"), "the answers of both services")
+    until(lambda: "Hello" in answer(world, "hello") and answer(world, "herald"), 600, "the answers of both services")
     assert " changed=0 " in world.succeed(*POINT, **flux.settings())
 
 
@@ -146,7 +147,7 @@ def test_a_failed_migration_holds_back_its_own_service_and_no_other(world, flux,
     world.succeed(*WRITE, **flux.settings(), slipway_services=[HELLO | new, HERALD])
     flux.push()
     flux.arrived()
-    until(lambda: "Ahoy" in answer(world, "hello"), "the new greeting")
+    until(lambda: "Ahoy" in answer(world, "hello"), 600, "the new greeting")
     [job] = world.find("batch/v1", "Job", "hello", "kustomize.toolkit.fluxcd.io/name=slipway-neighbours.hello.first")
     pods = [each["metadata"] for each in world.find("v1", "Pod", "hello", "app.kubernetes.io/name=hello,app.kubernetes.io/component=service")]
     assert job["status"]["completionTime"] <= min(each["creationTimestamp"] for each in pods if not each.get("deletionTimestamp"))
@@ -155,11 +156,11 @@ def test_a_failed_migration_holds_back_its_own_service_and_no_other(world, flux,
 def test_services_go_and_come_by_commits_alone(world, flux):
     world.succeed(*WRITE, **flux.settings(), slipway_services=[HELLO])
     flux.push()
-    until(lambda: not deployment(world, "herald") and not {".herald", ".herald.first"} & set(flux.parts()), "herald to go")
+    until(lambda: not deployment(world, "herald") and not {".herald", ".herald.first"} & set(flux.parts()), 600, "herald to go")
     world.succeed(*WRITE, **flux.settings())
     flux.push()
     flux.arrived(".hello", ".herald")
-    until(lambda: answer(world, "herald"), "an answer of herald")
+    until(lambda: answer(world, "herald"), 600, "an answer of herald")
 
 
 @pytest.fixture
@@ -191,7 +192,7 @@ def test_a_chart_becomes_a_helm_release_and_is_never_uninstalled(world, flux, ch
     world.succeed(*POINT, **flux.settings(chart, queue))
     kubectl(world, "apply", "--server-side", "--dry-run=server", "--validate=strict", "--kustomize", flux.clone / "neighbours/_charts")
     flux.push()
-    mail, _ = until(lambda: len(releases()) == 2 and releases(), "the HelmReleases")
+    mail, _ = until(lambda: len(releases()) == 2 and releases(), 600, "the HelmReleases")
     assert (mail["spec"]["releaseName"], mail["spec"]["values"]) == ("mail", {"size": 3})
     asked = {"metadata": {"name": "mail", "namespace": "charts"}, "spec": mail["spec"]["chart"]["spec"] | {"interval": "1h"}}
     world.apply({"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "HelmChart", **asked})
@@ -202,7 +203,7 @@ def test_a_chart_becomes_a_helm_release_and_is_never_uninstalled(world, flux, ch
     assert "Flux manages the Helm release charts/mail" in refused.stdout
     assert "the chart mail leaves the tree, but stays installed" in " ".join(world.succeed(*POINT, **flux.settings()).split())
     flux.push()
-    until(lambda: "-charts" not in flux.parts(), "the Kustomization of the charts to go")
+    until(lambda: "-charts" not in flux.parts(), 600, "the Kustomization of the charts to go")
     assert (installed(), len(releases())) == (before, 2)
     kubectl(world, "delete", "namespace", "charts")
 

@@ -29,6 +29,7 @@ from support.acme import free_ports
 from support.load import load
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
+from support.waiting import until
 
 pytestmark = [
     pytest.mark.in_order,
@@ -116,13 +117,6 @@ def checked(world, service="hello"):
     return evidence.check(cluster, Subject.of(cluster, "hello", service), PYTHON)
 
 
-def eventually(condition, seconds=240):
-    until = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < until
-        time.sleep(3)
-
-
 def test_a_preview_needs_no_istio(world, on):
     assert "AuthorizationPolicy hello/hello-from-herald" in world.succeed("site.yml", "--tags", "ingress,release", "--check", "--diff", **on)
     assert not policies(world, None)
@@ -205,7 +199,7 @@ def test_a_canary_a_migration_and_a_scheduled_job_work_in_the_mesh(world, on, co
         return {mesh.labelled(pod) for pod in pods if pod["status"]["phase"] == "Succeeded"}
 
     assert ended("migration") == {False}
-    eventually(lambda: ended("cron") == {True})
+    until(lambda: ended("cron") == {True}, 240)
 
 
 def test_the_login_guards_a_service_in_the_mesh(world, on, tmp_path, monkeypatch):

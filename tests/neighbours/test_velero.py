@@ -8,7 +8,6 @@ import gzip
 import json
 import socket
 import subprocess
-import time
 from contextlib import ExitStack
 from datetime import UTC, datetime, timedelta
 
@@ -21,6 +20,7 @@ from support import backup_store, pki
 from support.acme import free_ports
 from support.go import program
 from support.tree import CHECKOUT
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 
@@ -28,13 +28,6 @@ THEIRS, SAVED, BUCKET = "team-velero", "velero-notes", "shop"
 LOCATION, SCHEDULE = "slipway-neighbours", f"slipway-neighbours-{SAVED}"
 ACCESS_KEY, SECRET_KEY = "saver", "planted/key+of#the;store"
 PROVISION = ("playbooks/provision.yml", "--tags", "backup,charts")
-
-
-def until(what, check):
-    deadline = time.monotonic() + 300
-    while not check():
-        assert time.monotonic() < deadline, what
-        time.sleep(1)
 
 
 def listens(port):
@@ -59,7 +52,7 @@ class Scene:
         tls = ["--cert", self.folder / "s3.crt", "--key", self.folder / "s3.key"]
         argv = [gateway, "--port", f"127.0.0.1:{self.port}", *tls, "--quiet", "posix", self.folder / "data"]
         stack.enter_context(self.world.process(argv, ROOT_ACCESS_KEY=ACCESS_KEY, ROOT_SECRET_KEY=SECRET_KEY))
-        until("the S3 server listens", lambda: listens(self.port))
+        until(lambda: listens(self.port), 300, "the S3 server listens")
 
     def install_velero(self, stack):
         """Apply the objects of Velero's own installer. Its server runs as a process, because no registry has its image."""
@@ -92,7 +85,7 @@ class Scene:
 
     def delete(self, api, kind, namespace, name):
         self.world.client.delete(self.world.client.kind(api, kind), namespace, name)
-        until(f"{kind} {name} is gone", lambda: not self.get(api, kind, namespace, name))
+        until(lambda: not self.get(api, kind, namespace, name), 300, f"{kind} {name} is gone")
 
     def phase(self, kind, name):
         return self.get("velero.io/v1", kind, THEIRS, name).get("status", {}).get("phase")
@@ -157,7 +150,7 @@ def test_the_schedule_saves_no_secret(scene):
         backups = [each for each in scene.world.find("velero.io/v1", "Backup", THEIRS) if each["metadata"]["name"] not in earlier]
         return [each for each in backups if each.get("status", {}).get("completionTimestamp")]
 
-    until("the schedule has made a backup", made)
+    until(made, 300, "the schedule has made a backup")
     backup = made()[0]
     assert (backup["status"]["phase"], backup["spec"]["ttl"]) == ("Completed", "168h0m0s")
     assert b"by hand" in scene.archive(backup["metadata"]["name"])
@@ -171,7 +164,7 @@ def test_a_lost_namespace_comes_back_and_helm_takes_it_over(scene):
     scene.velero("restore", "create", "back", "--from-schedule", SCHEDULE, "--include-namespaces", SAVED, "--wait")
     assert scene.phase("Restore", "back") == "Completed"
     assert scene.get("v1", "ConfigMap", SAVED, "foreign")["data"] == {"text": "by hand"}
-    until("the claim has a volume", lambda: scene.get("v1", "PersistentVolumeClaim", SAVED, "notes")["status"]["phase"] == "Bound")
+    until(lambda: scene.get("v1", "PersistentVolumeClaim", SAVED, "notes")["status"]["phase"] == "Bound", 300, "the claim has a volume")
     assert scene.get("v1", "PersistentVolumeClaim", SAVED, "notes")["spec"]["volumeName"] != volume
     assert not scene.get("v1", "Secret", SAVED, "notes")
     scene.world.succeed(*PROVISION, **scene.settings(secrets=True))
@@ -189,14 +182,14 @@ def test_velero_and_the_store_leave_each_other_alone(scene):
     before = scene.stored()
     assert {key.split("/")[0] for key in before} == {"histories", "password.age", "store.json", "velero"}
     scene.velero("backup", "delete", "all", "--confirm")
-    until("the backup is deleted", lambda: not scene.get("velero.io/v1", "Backup", THEIRS, "all"))
+    until(lambda: not scene.get("velero.io/v1", "Backup", THEIRS, "all"), 300, "the backup is deleted")
     assert "changed=0" in scene.world.succeed(*PROVISION, **scene.settings(secrets=True))
     assert before.keys() - scene.stored().keys() == {key for key in before if key.startswith("velero/neighbours/backups/all/")}
 
 
 def test_the_restored_pod_runs(scene):
     assert scene.get("apps/v1", "Deployment", SAVED, "notes")["metadata"]["labels"]["velero.io/restore-name"] == "back"
-    until("the chart's pod runs", lambda: scene.get("apps/v1", "Deployment", SAVED, "notes")["status"].get("readyReplicas"))
+    until(lambda: scene.get("apps/v1", "Deployment", SAVED, "notes")["status"].get("readyReplicas"), 300, "the chart's pod runs")
 
 
 def test_without_the_option_the_schedules_go_and_the_backups_stay(scene):

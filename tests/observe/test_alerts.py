@@ -15,8 +15,9 @@ from dataclasses import dataclass
 from http.client import HTTPException
 
 import pytest
-from observe.world import HERE, Notice, World, until
+from observe.world import HERE, Notice, World
 from support.tree import CHECKOUT
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 
@@ -148,7 +149,7 @@ def notices(world: World, cause: Cause, status: str, since: float) -> list[Notic
 @CASES
 def test_an_alert_reaches_its_receiver(world: World, begun: dict[str, float], ended: dict[str, float], cause: Cause) -> None:
     since = begun[cause.alert]
-    until(f"{cause.alert} arrives", lambda: bool(notices(world, cause, "firing", since)), max(5, int(since + 60 * cause.minutes - time.time())))
+    until(lambda: bool(notices(world, cause, "firing", since)), max(5, int(since + 60 * cause.minutes - time.time())), f"{cause.alert} arrives")
     notice = notices(world, cause, "firing", since)[0]
     end(world, cause)
     ended[cause.alert] = time.time()
@@ -162,7 +163,7 @@ def test_an_alert_reaches_its_receiver(world: World, begun: dict[str, float], en
 @CASES
 def test_it_ends_with_its_cause(world: World, begun: dict[str, float], ended: dict[str, float], cause: Cause) -> None:
     left = ended[cause.alert] + 60 * RESOLVED - time.time()
-    until(f"{cause.alert} ends", lambda: bool(notices(world, cause, "resolved", begun[cause.alert])), max(5, int(left)))
+    until(lambda: bool(notices(world, cause, "resolved", begun[cause.alert])), max(5, int(left)), f"{cause.alert} ends")
 
 
 def test_the_heartbeat_does_not_stop(world: World) -> None:

@@ -8,8 +8,9 @@ import subprocess
 import sys
 import time
 
-from observe.world import World, until
+from observe.world import World
 from support.tree import CHECKOUT
+from support.waiting import until
 
 LEAST = 2
 DOWN = 8 * 60
@@ -21,17 +22,17 @@ def pods(world: World) -> int:
 
 
 def test_pods_follow_the_load(world: World) -> None:
-    until("the service has its usual number of pods", lambda: pods(world) == LEAST, DOWN)
+    until(lambda: pods(world) == LEAST, DOWN, "the service has its usual number of pods")
     url = f"https://hello.localhost:{world.gateway['https_port']}/api/greeting"
     began = time.monotonic()
     argv = [sys.executable, str(CHECKOUT / "benchmarks/load/load.py"), url, "--rate=200", "--seconds=600", f"--ca={world.gateway['ca_file']}"]
     load = subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
-        until("more pods are ready", lambda: pods(world) > LEAST, 240)
+        until(lambda: pods(world) > LEAST, 240, "more pods are ready")
         print(f"{pods(world)} pods after {time.monotonic() - began:.0f} s of load")
     finally:
         load.terminate()
         load.wait(timeout=30)
     ended = time.monotonic()
-    until("the pods are gone", lambda: pods(world) == LEAST, DOWN)
+    until(lambda: pods(world) == LEAST, DOWN, "the pods are gone")
     print(f"{LEAST} pods {time.monotonic() - ended:.0f} s after the load")

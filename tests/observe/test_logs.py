@@ -11,7 +11,8 @@ from collections.abc import Iterator
 from http.client import HTTPException
 
 import pytest
-from observe.world import HERE, World, until
+from observe.world import HERE, World
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 
@@ -45,7 +46,7 @@ def check(world: World, workers: list[str], what: str) -> None:
         print(f"{what}: {len(expected - set(stored))} of {len(expected)} lines are missing, {len(stored) - len(set(stored))} came twice")
         return expected - set(stored)
 
-    until(f"all lines are in the store after {what}", lambda: not missing(), 100)
+    until(lambda: not missing(), 100, f"all lines are in the store after {what}")
 
 
 def scale(world: World, number: int) -> None:
@@ -73,16 +74,16 @@ def test_the_store_is_away(world: World, workers: list[str]) -> None:
 
     scale(world, 0)
     try:
-        until("TargetMissing arrives", lambda: told("firing"), 14 * 60)
+        until(lambda: told("firing"), 14 * 60, "TargetMissing arrives")
     finally:
         scale(world, 1)
     assert time.time() - began > 600
     check(world, workers, "ten minutes without the store")
-    until("TargetMissing ends", lambda: told("resolved"), 8 * 60)
+    until(lambda: told("resolved"), 8 * 60, "TargetMissing ends")
 
 
 def test_a_node_restarts(world: World, workers: list[str]) -> None:
     subprocess.run(["podman", "restart", "--time=10", workers[0]], env=world.podman, check=True, capture_output=True, timeout=120)
-    until("the node is ready", lambda: "NotReady" not in world.kubectl("get", "nodes", "--no-headers"), 180)
+    until(lambda: "NotReady" not in world.kubectl("get", "nodes", "--no-headers"), 180, "the node is ready")
     time.sleep(10)
     check(world, workers, "restarting a node")

@@ -9,10 +9,11 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from observe.world import World, until
+from observe.world import World
 from support.browser import SCHEMES, SIZES, Browser, browser
 from support.start_page import StartPage
 from support.tree import CHECKOUT
+from support.waiting import until
 
 PICTURES = CHECKOUT / ".slipway/observe/pictures"
 PANELS = "[...document.querySelectorAll('.vm-predefined-panel')]"
@@ -35,7 +36,7 @@ def test_each_panel_has_data(world: World) -> None:
     def empty() -> list[str]:
         return [f"{board}: {panel['title']}" for board, panel in panels if not any(has_data(world, query) for query in panel["expr"])]
 
-    until(f"all panels have data, except {empty()}", lambda: not empty())
+    until(lambda: not empty(), 120, f"all panels have data, except {empty()}")
 
 
 def has_data(world: World, query: str) -> bool:
@@ -45,12 +46,12 @@ def has_data(world: World, query: str) -> bool:
 def test_a_browser_draws_the_dashboards(world: World, tab: Browser) -> None:
     tab.open(f"{world.pages['url']}vmui/#/dashboards")
     tabs = "[...document.querySelectorAll('.vm-predefined-panels-tabs__tab')]"
-    until("there are dashboards", lambda: tab.value(f"{tabs}.length") > 4)
+    until(lambda: tab.value(f"{tabs}.length") > 4, 120, "there are dashboards")
     for number, name in enumerate(tab.value(f"{tabs}.map(tab => tab.textContent)")):
         tab.value(f"{tabs}[{number}].click()")
-        until(f"{name} is open", lambda number=number: "active" in tab.value(f"{tabs}[{number}].className"))  # type: ignore[misc]
+        until(lambda number=number: "active" in tab.value(f"{tabs}[{number}].className"), 120, f"{name} is open")  # type: ignore[misc]
         tab.value("document.querySelectorAll('.vm-accordion-header:not(.vm-accordion-header_open)').forEach(row => row.click())")
-        until(f"{name} shows lines", lambda: tab.value(f"{PANELS}.length") > 0 and not without_lines(tab))
+        until(lambda: tab.value(f"{PANELS}.length") > 0 and not without_lines(tab), 120, f"{name} shows lines")
         tab.value("scrollTo(0, 0)")
         tab.picture(PICTURES / f"{name}.png")
 
@@ -65,7 +66,7 @@ def without_lines(tab: Browser) -> list[str]:
 
 def test_a_browser_shows_the_logs(world: World, tab: Browser) -> None:
     tab.open(f"{world.pages['url']}select/vmui/#/?query=*")
-    until("there are lines", lambda: "kubernetes" in (tab.value("document.body?.innerText") or ""))
+    until(lambda: "kubernetes" in (tab.value("document.body?.innerText") or ""), 120, "there are lines")
     tab.picture(PICTURES / "logs.png")
 
 
@@ -79,11 +80,11 @@ def test_the_start_page_shows_an_outage_and_leads_to_its_traces(world: World, ta
         return text in page.text(selector)
 
     page.open()
-    until("hello has its pods", lambda: shows("2 of 2 pods ready", "body") and "pods ready" in page.rows()["hello"]["Health"])
+    until(lambda: shows("2 of 2 pods ready", "body") and "pods ready" in page.rows()["hello"]["Health"], 120, "hello has its pods")
     assert page.rows()["hello"]["Version"].startswith("sha-")
     world.kubectl("scale", f"--namespace={world.namespace}", "deployment/hello", "--replicas=0")
     try:
-        until("the open page shows the alert", lambda: shows("of the requests to hello fail", "#alerts"), 300)
+        until(lambda: shows("of the requests to hello fail", "#alerts"), 300, "the open page shows the alert")
         row = page.rows()["hello"]
         assert (row["Health"].partition(";")[0], row["Budget left"]) == ("down", "used up")
         assert re.match(r"hello .*down", page.text("h1"))

@@ -18,9 +18,7 @@ from support.tree import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "molecule/observability"))
 
-from pages import Environment, until
-
-__all__ = ["HERE", "Notice", "World", "until"]
+from pages import Environment
 
 HERE = Path(__file__).parent
 

@@ -18,11 +18,11 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._observability import asleep
 from ansible_collections.slipway.platform.plugins.module_utils._observability.alert import PAGE, TICKET, alert
 from support.browser import SCHEMES, SIZES, Browser, browser
-from support.collecting import until
 from support.observability import scene, service
 from support.start_page import StartPage
 from support.stores import PASSWORD, USER, Series, Stores, stores
 from support.tree import CHECKOUT
+from support.waiting import until
 
 PICTURES = CHECKOUT / ".slipway/pages"
 BEATS = {'ALERTS{alertname="DeadMansSwitch"}': 1.0}

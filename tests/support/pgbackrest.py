@@ -10,12 +10,12 @@ import signal
 import socket
 import subprocess
 import threading
-import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import pods, recovery
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres.catalog import Plan
@@ -25,24 +25,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs i
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import InPod, Login, Pod
 from moto.server import create_backend_app
-from support import postgres
+from support import postgres, waiting
 from support.roles import variable
 from werkzeug.serving import ThreadedWSGIServer
 
 from simulator.world.postgres.programs import Programs, unprivileged
 
-T = TypeVar("T")
 PACKAGES = ("pgbackrest", "busybox")
 
 
-def until(answer: Callable[[], T]) -> T:
-    deadline = time.monotonic() + 180
-    while True:
-        with suppress(CommandFailed):
-            if found := answer():
-                return found
-        assert time.monotonic() < deadline, "it never happened"
-        time.sleep(0.2)
+until = partial(waiting.until, seconds=180, despite=(CommandFailed,))
 
 
 @dataclass

@@ -18,9 +18,10 @@ from urllib.parse import urlencode
 from ansible_collections.slipway.platform.plugins.module_utils._observability import alerts, start_page
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Scene
 from support.acme import free_ports
-from support.collecting import VICTORIA, get, running, until
+from support.collecting import VICTORIA, get, running
 from support.go import program
 from support.roles import variable
+from support.waiting import until
 
 USER, PASSWORD = "admin", "secret"
 Series = Mapping[str, float]

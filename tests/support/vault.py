@@ -7,10 +7,10 @@ from __future__ import annotations
 import re
 import socket
 import subprocess
-import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._local_ca.authori
 from ansible_collections.slipway.platform.plugins.module_utils._local_ca.wanted import Leaf, Request
 from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
+from support import waiting
 from support.tree import CHECKOUT
 
 TO_RUN, TO_SIGN, TO_PURGE = re.findall(r"```hcl\n(.*?)```", (CHECKOUT / "docs/vault.md").read_text(), re.DOTALL)
@@ -80,14 +81,7 @@ class Server:
             self.post("sys/unseal", key=self.unseal_key)
 
 
-def until(holds: Callable[[], bool]) -> None:
-    end = time.monotonic() + 180
-    while time.monotonic() < end:
-        with suppress(requests.ConnectionError):
-            if holds():
-                return
-        time.sleep(0.25)
-    raise TimeoutError
+until = partial(waiting.until, seconds=180, despite=(requests.ConnectionError,))
 
 
 @contextmanager

@@ -8,23 +8,16 @@ import shlex
 import subprocess
 import sys
 import time
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils import _command
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Missing
+from support.waiting import until
 
 
 def sh(script: str, **arguments: object) -> _command.Completed:
     return _command.run(["/bin/sh", "-c", script], deadline=10, **arguments)  # type: ignore[arg-type]
-
-
-def eventually(true: Callable[[], bool], seconds: float = 10) -> None:
-    until = time.monotonic() + seconds
-    while not true():
-        assert time.monotonic() < until
-        time.sleep(0.01)
 
 
 def alive(pid: int) -> bool:
@@ -94,9 +87,9 @@ def test_a_program_ends_with_who_started_it(tmp_path: Path) -> None:
     shell = f"echo $$ >{pid}.new; mv {pid}.new {pid}; exec sleep 60"
     script = f"from {_command.__name__} import run; run(['/bin/sh', '-c', '{shell}'], deadline=60)"
     with subprocess.Popen([sys.executable, "-c", script], env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}) as starter:
-        eventually(pid.exists)
+        until(pid.exists, 10)
         starter.kill()
-    eventually(lambda: not alive(int(pid.read_text())))
+    until(lambda: not alive(int(pid.read_text())), 10)
 
 
 def test_a_machine_without_setpriv_starts_programs_as_they_are() -> None:

@@ -8,7 +8,6 @@ import socket
 import ssl
 import subprocess
 import threading
-import time
 from contextlib import closing, contextmanager, suppress
 
 import pytest
@@ -18,6 +17,7 @@ from support.acme import free_ports
 from support.packages import packaged
 from support.roles import variable
 from support.serving import Handler, serving
+from support.waiting import until
 
 GO_ON = threading.Event()
 ROUTES = [
@@ -69,16 +69,6 @@ def ask(*request, **more):
         return answer.status, answer.getheader("Location"), answer.read()
 
 
-def until(condition, log):
-    ends = time.monotonic() + 60
-    while time.monotonic() < ends:
-        with suppress(OSError):
-            if condition():
-                return
-        time.sleep(0.05)
-    pytest.fail(log.read_text())
-
-
 @pytest.fixture(scope="module")
 def gateway(tmp_path_factory):
     folder, program = tmp_path_factory.mktemp("gateway"), packaged("traefik")
@@ -106,7 +96,11 @@ def gateway(tmp_path_factory):
         (folder / "dynamic.yml").write_text(json.dumps(dynamic))
         with subprocess.Popen([program, f"--configFile={folder / 'static.yml'}"], cwd=folder, stdout=log, stderr=log) as process:
             try:
-                until(lambda: ask(ports["https"], "GET", "/")[0] == 200 and ask(ports["http"], "GET", "/", tls=False)[0] != 404, folder / "log")
+                until(
+                    lambda: ask(ports["https"], "GET", "/")[0] == 200 and ask(ports["http"], "GET", "/", tls=False)[0] != 404,
+                    what=(folder / "log").read_text,
+                    despite=(OSError,),
+                )
                 yield ports, folder / "log"
             finally:
                 process.kill()
@@ -126,7 +120,7 @@ def test_connect_reaches_no_service(gateway):
 def test_the_access_log_has_no_query(gateway):
     ports, log = gateway
     ask(ports["https"], "GET", "/a?token=hidden", {"X-Request-Id": "marked"})
-    until(lambda: "marked" in log.read_text(), log)
+    until(lambda: "marked" in log.read_text(), what=log.read_text, despite=(OSError,))
     assert "hidden" not in log.read_text()
 
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import queue
 import subprocess
-import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
@@ -22,6 +21,7 @@ from support.acme import free_ports
 from support.go import program
 from support.serving import serving
 from support.tree import CHECKOUT
+from support.waiting import until
 
 SOURCE = CHECKOUT / "roles/observability/files/kubestate"
 KINDS = {
@@ -214,18 +214,15 @@ def running(api: Api, files: Path | str = "") -> Iterator[Callable[[str], tuple[
             process.wait(timeout=10)
 
 
-def until(ask: Callable[[str], tuple[int, str]], path: str, fits: Callable[[int, str], bool]) -> str:
-    ends = time.monotonic() + 30
-    while not fits(*(answer := ask(path))):
-        assert time.monotonic() < ends, answer
-        time.sleep(0.02)
-    return answer[1]
+def answered(ask: Callable[[str], tuple[int, str]], path: str, fits: Callable[[int, str], bool]) -> str:
+    """Wait for an answer that fits, and return its text."""
+    return until(lambda: [text for status, text in [ask(path)] if fits(status, text)], 30, lambda: ask(path))[0]
 
 
 def test_the_state_of_a_cluster_has_the_names_that_rules_and_dashboards_use() -> None:
     api = Api()
     with running(api) as ask:
-        until(ask, "/health", lambda status, _: status == 200)
+        answered(ask, "/health", lambda status, _: status == 200)
         status, text = ask("/metrics")
         assert status == 200
         lines = text.splitlines()
@@ -238,16 +235,16 @@ def test_the_state_of_a_cluster_has_the_names_that_rules_and_dashboards_use() ->
         assert len(lines) == len(set(lines))
 
         api.send("/api/v1/pods", "DELETED", UNSCHEDULABLE | {"metadata": UNSCHEDULABLE["metadata"] | {"resourceVersion": "2"}})
-        until(ask, "/metrics", lambda status, text: status == 200 and 'pod="late"' not in text and 'pod="web-1"' in text)
+        answered(ask, "/metrics", lambda status, text: status == 200 and 'pod="late"' not in text and 'pod="web-1"' in text)
 
 
 def test_metrics_of_others_are_read_from_files(tmp_path: Path) -> None:
     with running(Api(), tmp_path / "absent") as ask:
-        until(ask, "/metrics", lambda status, _: status == 200)
+        answered(ask, "/metrics", lambda status, _: status == 200)
     (tmp_path / "a.prom").write_text("a 1")
     (tmp_path / "b.prom").write_text("b 2\n")
     with running(Api(), tmp_path) as ask:
-        text = until(ask, "/metrics", lambda status, _: status == 200)
+        text = answered(ask, "/metrics", lambda status, _: status == 200)
         assert {"a 1", "b 2"} <= set(text.splitlines())
 
 
@@ -255,7 +252,7 @@ def test_an_incomplete_state_is_an_error() -> None:
     api = Api()
     api.forbidden.add("/apis/batch/v1/jobs")
     with running(api) as ask:
-        text = until(ask, "/metrics", lambda status, text: status == 503 and len(text.splitlines()) == 1 and "can't be loaded" in text)
+        text = answered(ask, "/metrics", lambda status, text: status == 503 and len(text.splitlines()) == 1 and "can't be loaded" in text)
         assert text == "jobs can't be loaded: not allowed\n"
         assert ask("/health") == (503, text)
 
@@ -263,7 +260,7 @@ def test_an_incomplete_state_is_an_error() -> None:
 def test_an_old_state_is_an_error() -> None:
     api = Api()
     with running(api) as ask:
-        until(ask, "/metrics", lambda status, _: status == 200)
+        answered(ask, "/metrics", lambda status, _: status == 200)
         api.refuse()
-        text = until(ask, "/metrics", lambda status, text: status == 503 and len(text.splitlines()) == len(KINDS))
+        text = answered(ask, "/metrics", lambda status, text: status == 503 and len(text.splitlines()) == len(KINDS))
         assert text.startswith("pods are unknown since 20")

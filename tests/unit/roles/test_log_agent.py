@@ -10,8 +10,9 @@ import time
 from pathlib import Path
 
 from support import loki, tls
-from support.collecting import Way, until
+from support.collecting import Way
 from support.serving import serving
+from support.waiting import until
 
 
 def write(file: Path, first: int, last: int) -> None:

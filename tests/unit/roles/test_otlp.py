@@ -11,10 +11,9 @@ import gzip
 import json
 import re
 import subprocess
-import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -29,6 +28,7 @@ from support.acme import free_ports
 from support.go import program
 from support.serving import serving
 from support.tree import CHECKOUT
+from support.waiting import until
 
 SOURCE = CHECKOUT / "roles/observability/files/otlp"
 TRACE = "0af7651916cd43dd8448eb211c80319c"
@@ -106,18 +106,11 @@ def running(store: Store, *options: str) -> Iterator[Program]:
         process = subprocess.Popen(_command.tethered(argv))
         try:
             found = Program(intake, pages)
-            until(lambda: found.get("/health")[0] == 200 and ask(f"http://127.0.0.1:{intake}/")[0] == 404)
+            until(lambda: found.get("/health")[0] == 200 and ask(f"http://127.0.0.1:{intake}/")[0] == 404, 30)
             yield found
         finally:
             process.terminate()
             assert process.wait(timeout=20) == 0
-
-
-def until(check: Callable[[], bool]) -> None:
-    ends = time.monotonic() + 30
-    while not check():
-        assert time.monotonic() < ends
-        time.sleep(0.02)
 
 
 def span(trace: str = TRACE, **more: Any) -> dict[str, Any]:
@@ -203,7 +196,7 @@ def test_of_too_many_spans_whole_traces_are_left_out() -> None:
     store = Store()
     selected, other = "0" * 31 + "1", "f" * 32
     with running(store, "-spans-per-second", "20") as otlp:
-        until(lambda: otlp.send(spans(*[span(selected)] * 10, *[span(other)] * 10))[0] == 200 and 'outcome="left_out"} 0' not in otlp.get("/metrics")[1])
+        until(lambda: otlp.send(spans(*[span(selected)] * 10, *[span(other)] * 10))[0] == 200 and 'outcome="left_out"} 0' not in otlp.get("/metrics")[1], 30)
         count = len(store.lines)
         assert otlp.send(spans(span(selected), span(other)))[0] == 200
         assert [line["trace_id"] for line in store.lines[count:]] == [selected]

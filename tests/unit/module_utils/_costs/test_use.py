@@ -18,9 +18,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._costs.cluster im
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.server import Address, Server
 from support.acme import free_ports
-from support.collecting import VICTORIA, get, running, until
+from support.collecting import VICTORIA, get, running
 from support.costs import MIB
 from support.go import program
+from support.waiting import until
 
 HOUR, DAY, SCRAPE = 3600, 86_400, 30
 END = int(time.time()) // HOUR * HOUR - HOUR  # the store refuses samples that are far from its own clock

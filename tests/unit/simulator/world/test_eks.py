@@ -10,7 +10,7 @@ import ssl
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.eks.token im
 from botocore.exceptions import ClientError
 from support import kube_api
 from support.kube_api import KubeApi
+from support.waiting import until
 from support.world import REGION, World, running
 
 from simulator.world.reconciler import Reconciler
@@ -79,13 +80,6 @@ def associate(world: World, arn: str, policy: str, *namespaces: str) -> None:
     policy_arn = f"arn:aws:eks::aws:cluster-access-policy/{policy}"
     world.client("eks").associate_access_policy(clusterName="prod", principalArn=arn, policyArn=policy_arn, accessScope=scope)
     world.clock.advance(60)  # so that it counts
-
-
-def eventually(true: Callable[[], bool]) -> None:
-    ends = time.monotonic() + 20
-    while not true():
-        assert time.monotonic() < ends
-        time.sleep(0.05)
 
 
 def test_the_cluster_is_the_real_one(world: World, api: KubeApi) -> None:
@@ -191,7 +185,7 @@ def test_policies_are_bound_in_the_cluster(world: World, api: KubeApi) -> None:
         associate(world, arn, policy, *namespaces)
     admin = f"{RBAC}/clusterrolebindings/eks:access-policy:AmazonEKSClusterAdminPolicy"
     reader = f"{RBAC}/namespaces/default/rolebindings/eks:access-policy:AmazonEKSSecretReaderPolicy"
-    eventually(lambda: admin in api.objects and reader in api.objects)
+    until(lambda: admin in api.objects and reader in api.objects, 20)
     assert api.objects[admin]["roleRef"]["name"] == "cluster-admin"
     assert [each["name"] for each in api.objects[admin]["subjects"]] == ["eks:access-policy:AmazonEKSClusterAdminPolicy"]
     role = api.objects[f"{RBAC}/clusterroles/{api.objects[reader]['roleRef']['name']}"]
@@ -200,12 +194,12 @@ def test_policies_are_bound_in_the_cluster(world: World, api: KubeApi) -> None:
     world.client("eks").disassociate_access_policy(
         clusterName="prod", principalArn=arn, policyArn="arn:aws:eks::aws:cluster-access-policy/AmazonEKSClusterAdminPolicy"
     )
-    eventually(lambda: admin not in api.objects)
+    until(lambda: admin not in api.objects, 20)
     assert time.monotonic() - begun < 10
     world.client("eks").delete_cluster(name="prod")
     world.clock.advance(3600)
     world.client("eks").list_clusters()
-    eventually(lambda: not any(path.startswith(RBAC) for path in api.objects))
+    until(lambda: not any(path.startswith(RBAC) for path in api.objects), 20)
 
 
 def test_namespaces_that_come_and_changes_by_others(api: KubeApi, world: World) -> None:
@@ -246,7 +240,7 @@ def test_a_cluster_that_is_away_is_said(world: World, api: KubeApi) -> None:
             found: list[str] = json.load(answer)["reports"]
         return found
 
-    eventually(lambda: any(each.startswith("access entries are not in the cluster yet") for each in reports()))
+    until(lambda: any(each.startswith("access entries are not in the cluster yet") for each in reports()), 20)
 
 
 def test_tokens_are_of_real_time(world: World) -> None:

@@ -10,7 +10,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -25,6 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clock import Clo
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Conflict
 from support import aws, images_unpacked
 from support.roles import variable
+from support.waiting import until
 
 pytestmark = pytest.mark.slow
 START = datetime(2026, 1, 1, tzinfo=UTC)
@@ -49,13 +49,6 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 def restic(*words: str) -> str:
     return subprocess.run(["restic", "--no-cache", *words], capture_output=True, text=True, check=True).stdout
-
-
-def until(done: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 300
-    while not done():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
 
 
 @dataclass
@@ -179,7 +172,7 @@ def test_the_lock_of_a_killed_job_stops_nothing(pods: Pods) -> None:
     # Stopped, the process looks alive to restic, as that of an earlier pod does if a process of this pod has its number.
     with subprocess.Popen(["restic", "backup", "--no-cache", "--stdin"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as job:
         try:
-            until(lambda: any(len(each.name) == 64 for each in locks.iterdir()))
+            until(lambda: any(len(each.name) == 64 for each in locks.iterdir()), 300)
             job.send_signal(signal.SIGSTOP)
             restic("unlock")
             with pytest.raises(subprocess.CalledProcessError):
@@ -230,7 +223,7 @@ def mariadb(programs: Path, home: Path) -> Iterator[tuple[dict[str, str], Callab
     client = ["mariadb", "--no-defaults", "--skip-ssl", "--socket=s", "--user=mysql", "--skip-column-names", "--default-character-set=utf8mb4", "shop_db"]
     with subprocess.Popen(["mariadbd", *common, *listening, *(["--user=root"] if os.geteuid() == 0 else [])], stderr=subprocess.DEVNULL) as server:
         try:
-            until(lambda: server.poll() is not None or not subprocess.run(client, input=b"DO 0", cwd=home, capture_output=True, check=False).returncode)
+            until(lambda: server.poll() is not None or not subprocess.run(client, input=b"DO 0", cwd=home, capture_output=True, check=False).returncode, 300)
             way = {"database": "shop_db", "host": "127.0.0.1", "port": port, "users": f"{home}/users.sql"}
             yield way, lambda sql: subprocess.run(client, input=sql, cwd=home, capture_output=True, text=True, check=True).stdout
         finally:
@@ -286,7 +279,7 @@ def redis(folder: Path) -> Iterator[Callable[..., str]]:
 
     with subprocess.Popen(["redis-server", "--port", "0", "--unixsocket", "s", "--appendonly", "yes", "--appendfsync", "always"], cwd=folder) as server:
         try:
-            until(lambda: ask("PING") == "PONG")
+            until(lambda: ask("PING") == "PONG", 300)
             yield ask
         finally:
             server.kill()
