@@ -12,8 +12,7 @@ from backups.world import STATE, World
 def world() -> World:
     made = World()
     if not (STATE / "kubeconfig").exists():
-        done = made.run("site.yml")
-        assert done.returncode == 0, done.stdout
+        made.succeed("site.yml")
         made.save()
     return made
 

@@ -12,13 +12,13 @@ import json
 import os
 import subprocess
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from support.playbooks import ansible_playbook
+from support.standing import Standing
 from support.tree import CHECKOUT
 from support.waiting import until
 
@@ -48,27 +48,18 @@ class Drill:
         assert (self.status, self.outcome.get("passed")) == (0, True), self.shown
 
 
-class World:
-    def run(self, playbook: str, *arguments: str, meanwhile: Callable[[], bool | None] | None = None, **extra: Any) -> subprocess.CompletedProcess[str]:
-        """Run a playbook as a user does. ``meanwhile``: kill the run when it returns True."""
-        environ = {"ANSIBLE_CONFIG": str(PROJECT / "ansible.cfg")}
-        return ansible_playbook("-i", INVENTORY, playbook, *arguments, meanwhile=meanwhile, extra=extra, environ=environ, folder=PROJECT, seconds=1800)
+class World(Standing):
+    def __init__(self) -> None:
+        super().__init__(INVENTORY, STATE, project=PROJECT)
 
     def save(self) -> None:
-        done = self.run("playbooks/backup.yml")
-        assert done.returncode == 0, done.stdout
+        self.succeed("playbooks/backup.yml")
 
     def drill(self, *arguments: str, **extra: Any) -> Drill:
         record = STATE / "evidence/drill.json"
         record.unlink(missing_ok=True)
         done = self.run("playbooks/drill.yml", *arguments, **extra)
         return Drill(done.returncode, done.stdout, _outcome(record) if record.exists() else {})
-
-    def argv(self, *words: str) -> list[str]:
-        return [str(STATE / "bin/kubectl"), f"--kubeconfig={STATE / 'kubeconfig'}", *words]
-
-    def kubectl(self, *words: str, stdin: str | None = None) -> str:
-        return subprocess.run(self.argv(*words), input=stdin, check=True, capture_output=True, text=True, timeout=300).stdout.strip()
 
     def leftovers(self) -> list[str]:
         """Return what a drill has made and not deleted."""

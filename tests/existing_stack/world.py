@@ -11,14 +11,13 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._local_ca.authority import ensure
 from ansible_collections.slipway.platform.plugins.module_utils._local_ca.wanted import Leaf, Request
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.server import Address, Server
 from support import prometheus_operator
 from support.playbooks import ansible_playbook
+from support.standing import Standing
 from support.tree import CHECKOUT
 from support.waiting import until
 
@@ -35,11 +34,9 @@ groups:
 """
 
 
-class World:
+class World(Standing):
     def __init__(self, inventory: Path, state: Path, cluster: Path) -> None:
-        """``cluster``: the state folder of the environment that created the cluster and the registry."""
-        self.inventory, self.state, self._cluster = inventory, state, cluster
-        self.client = Client(connect(cluster / "kubeconfig"))
+        super().__init__(inventory, state, cluster)
         self.folder, self.rule = state / "stack", state / "suspect/observability/planted.rules.yml"
 
     def install(self) -> None:
@@ -49,8 +46,8 @@ class World:
         shutil.copytree(CHECKOUT / "tests/rollouts/suspect", self.state / "suspect", dirs_exist_ok=True)
         self.rule.parent.mkdir(exist_ok=True)
         self.rule.write_text(RULE)
-        registry = json.loads((self._cluster / "results/registry_result.json").read_text())["registry_result"]
-        given = {"kubeconfig": str(self._cluster / "kubeconfig"), "registry": registry, "folder": str(self.folder), "hashed": HASHED}
+        registry = json.loads((self.cluster / "results/registry_result.json").read_text())["registry_result"]
+        given = {"kubeconfig": str(self.kubeconfig), "registry": registry, "folder": str(self.folder), "hashed": HASHED}
         done = ansible_playbook(HERE / "stack.yml", extra=given, seconds=1800)
         assert done.returncode == 0, done.stdout
 
@@ -64,21 +61,10 @@ class World:
         }
         self.apply({"apiVersion": API, "kind": "Prometheus", "metadata": {"name": "stack", "namespace": NAMESPACE}, "spec": spec})
 
-    def apply(self, manifest) -> None:
-        self.client.apply(self.client.kind(manifest["apiVersion"], manifest["kind"]), manifest, force=True)
-
-    def find(self, api: str, kind: str, namespace: str | None = None):
-        found = self.client.kind(api, kind)
-        return self.client.find(found, namespace) if found else []
-
     def run(self, *arguments: str, **extra):
-        done = ansible_playbook("-i", self.inventory, *arguments, extra=extra, seconds=1800)
-        (self.state / "last.log").write_text(done.stdout)
+        done = super().run(*arguments, **extra)
         assert PASSWORD not in done.stdout
         return done
-
-    def result(self, role: str):
-        return json.loads((self.state / f"results/{role}_result.json").read_text())[f"{role}_result"]
 
     def ask(self, port: int, path: str, **query: str):
         """Ask Prometheus or Alertmanager."""
@@ -92,7 +78,7 @@ class World:
         settings = {"global": {"evaluation_interval": "15s"}, "alerting": {"alertmanagers": [{"static_configs": [{"targets": ["127.0.0.1:9093"]}]}]}}
         files["prometheus.yml"] = {**settings, "rule_files": list(files), "scrape_configs": prometheus_operator.configuration(objects)}
         write = "import json, os; [json.dump(value, open(name, 'w')) for name, value in json.loads(input()).items()]; os.kill(1, 1)"
-        run = execute.connect(self._cluster / "kubeconfig")
+        run = execute.connect(self.kubeconfig)
         run(execute.Target(NAMESPACE, "stack-0", "prometheus"), ["python3", "-c", write], 60, json.dumps(files).encode() + b"\n")
 
     @contextmanager

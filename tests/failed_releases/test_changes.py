@@ -11,7 +11,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import time
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -19,23 +18,19 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
 from support.changes import BEFORE, CHANGES, next_version
-from support.playbooks import ansible_playbook
+from support.standing import Standing
 from support.tree import CHECKOUT
 
 HERE = Path(__file__).parent
 INVENTORY = os.environ.get("SLIPWAY_INVENTORY", HERE / "hosts.yml")
 STATE = CHECKOUT / ".slipway" / os.environ.get("SLIPWAY_INVENTORY", "failures")
+WORLD = Standing(INVENTORY, STATE)
 ROLES = ("image", "ingress", "postgres", "redis", "secrets", "release")
 changes = pytest.mark.parametrize("after", CHANGES.values(), ids=[name.replace(" ", "_") for name in CHANGES])
 
 
-def result(role):
-    return json.loads((STATE / f"results/{role}_result.json").read_text())[f"{role}_result"]
-
-
 def kubectl(*arguments):
-    command = [STATE / "bin/kubectl", f"--kubeconfig={STATE / 'kubeconfig'}", f"--namespace={result('release')['namespace']}", *arguments]
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    return WORLD.kubectl(f"--namespace={WORLD.result('release')['namespace']}", *arguments)
 
 
 @pytest.fixture(scope="session")
@@ -47,7 +42,7 @@ def site(tmp_path_factory):
             shutil.copytree(HERE / "service", folder / each.name, dirs_exist_ok=True)
         extra = {"slipway_services": [each.item(folder) for each in services], "observability_profile": "off", "slipway_lease_wait": 120}
         tags = ["--tags", ",".join(roles)] if roles else []
-        return ansible_playbook("site.yml", "-i", INVENTORY, *tags, extra=extra, meanwhile=meanwhile, seconds=1800)
+        return WORLD.run("site.yml", *tags, meanwhile=meanwhile, **extra)
 
     if not (STATE / "kubeconfig").exists():
         succeeded(run(BEFORE, roles=()))
@@ -62,7 +57,7 @@ def succeeded(done):
 @contextmanager
 def users(services):
     """Send requests to the services. The function that is yielded checks that none has failed so far."""
-    port = result("ingress")["https_port"]
+    port = WORLD.result("ingress")["https_port"]
     with ExitStack() as stack:
         loads = [stack.enter_context(Load(f"https://{each.host}:{port}/", STATE / "tls/ca.crt", threads=1, pause=0.2)) for each in services]
 
@@ -117,7 +112,7 @@ def test_a_change_that_succeeds_loses_no_request_and_can_be_rolled_back(site, af
         succeeded(site(next_version(after)))
         served("released")
         assert succeeded(site(next_version(after))) == 0
-        succeeded(ansible_playbook("playbooks/rollback.yml", "-i", INVENTORY))
+        succeeded(WORLD.run("playbooks/rollback.yml"))
         served("rolled back")
     with users(BEFORE) as served:
         served("at the old addresses")
@@ -125,12 +120,12 @@ def test_a_change_that_succeeds_loses_no_request_and_can_be_rolled_back(site, af
 
 def test_the_second_release_removes_the_rest(site):
     succeeded(site(BEFORE))
-    revision, first = result("release")["revision"], next_version(CHANGES["remove a service"])
+    revision, first = WORLD.result("release")["revision"], next_version(CHANGES["remove a service"])
     succeeded(site(first))
-    assert all(result(role)["kept"] for role in ROLES[1:-1])
+    assert all(WORLD.result(role)["kept"] for role in ROLES[1:-1])
     succeeded(site(next_version(first)))
-    assert not any(result(role)["kept"] for role in ROLES[1:-1])
+    assert not any(WORLD.result(role)["kept"] for role in ROLES[1:-1])
     assert "shop" not in kubectl("get", "secrets,deployments", "--output=name") + kubectl("get", "deployments", "--namespace=redis", "--output=name")
     assert succeeded(site(next_version(first))) == 0
-    refused = ansible_playbook("playbooks/rollback.yml", "-i", INVENTORY, extra={"revision": str(revision)})
+    refused = WORLD.run("playbooks/rollback.yml", revision=str(revision))
     assert "the Secret shop-postgres, the Secret shop-redis, the host name shop.localhost" in refused.stdout, refused.stdout[-3000:]

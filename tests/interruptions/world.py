@@ -5,17 +5,15 @@
 from __future__ import annotations
 
 import json
-import os
 import subprocess
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _podman
 from ansible_collections.slipway.platform.plugins.module_utils._http.site import FAILURES, Site
 from support.load import load as sending
-from support.playbooks import ansible_playbook
+from support.standing import Standing
 from support.tree import CHECKOUT
 
 INVENTORY = Path(__file__).parent / "hosts.yml"
@@ -28,32 +26,23 @@ RATE = 20  # requests a second
 CALL = "import os, urllib.request; urllib.request.urlopen(os.environ['HELLO_URL'] + '/readyz', timeout=5)"
 
 
-def run(
-    playbook: str = "site.yml", meanwhile: Callable[[], bool | None] | None = None, environ: Mapping[str, str] | None = None, **extra: Any
-) -> subprocess.CompletedProcess[str]:
-    """Run a playbook as a user does. ``meanwhile``: kill the run when it returns True."""
-    return ansible_playbook("-i", INVENTORY, playbook, meanwhile=meanwhile, environ=environ, extra=extra, seconds=900)
+def run(playbook: str = "site.yml", **options: Any) -> subprocess.CompletedProcess[str]:
+    """Run a playbook, also before the environment exists."""
+    return Standing(INVENTORY, STATE).run(playbook, **options)
 
 
-class World:
+class World(Standing):
     """The running environment. It only asks and breaks, and never repairs."""
 
     def __init__(self) -> None:
-        summary = json.loads((STATE / "summary.json").read_text())
+        super().__init__(INVENTORY, STATE)
+        summary = self.summary()
         self.url, self.authority = summary["url"], Path(summary["ca_file"])
         self.images = {service["name"]: service["image"] for service in summary["services"]}
-        self._environ = os.environ | _podman.environment(_artifacts.cache_dir())
-
-    def podman(self, *argv: str, check: bool = True) -> str:
-        return subprocess.run(["podman", *argv], env=self._environ, check=check, capture_output=True, text=True, timeout=180).stdout
-
-    def kubectl(self, *argv: str, stdin: str | None = None) -> str:
-        command = [STATE / "bin/kubectl", f"--kubeconfig={STATE / 'kubeconfig'}", "--request-timeout=20s", *argv]
-        return subprocess.run(command, input=stdin, check=True, capture_output=True, text=True, timeout=180).stdout
 
     def gateway(self) -> str:
         """Return the address at which the cluster reaches this machine."""
-        return self.podman("network", "inspect", NAME, "--format={{(index .Subnets 0).Gateway}}").strip()
+        return self.podman("network", "inspect", NAME, "--format={{(index .Subnets 0).Gateway}}")
 
     def visits(self) -> int | None:
         """Return the visits that the database counted, as a new client learns them; None if the service does not answer.
@@ -81,7 +70,7 @@ class World:
     def _asked(self, *argv: str) -> str | None:
         """Return the output of kubectl; None if the API does not answer."""
         try:
-            return self.kubectl(*argv)
+            return self.kubectl("--request-timeout=20s", *argv)
         except subprocess.SubprocessError:
             return None
 

@@ -4,19 +4,15 @@
 
 from __future__ import annotations
 
-import json
 import os
 import subprocess
 from contextlib import contextmanager
-from functools import cached_property
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
 from ansible_collections.slipway.platform.plugins.module_utils._go import go
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from support.go import program
-from support.playbooks import ansible_playbook
+from support.standing import Standing
 from support.tree import CHECKOUT
 
 HERE = Path(__file__).parent
@@ -36,37 +32,13 @@ def _pins(package: str) -> Path:
     return HERE / ("flagger" if package.startswith("github.com/fluxcd/flagger") else "programs")
 
 
-class World:
-    inventory = HERE / "hosts.yml"
-    state = CHECKOUT / ".slipway/neighbours"
-    kubeconfig = state / "kubeconfig"
+class World(Standing):
+    def __init__(self) -> None:
+        super().__init__(HERE / "hosts.yml", CHECKOUT / ".slipway/neighbours")
 
-    @cached_property
-    def client(self) -> Client:
-        return Client(connect(self.kubeconfig))
-
-    def run(self, *arguments, **extra):
-        """Run a playbook with these arguments and extra variables. Its output stays in last.log."""
-        done = ansible_playbook("-i", self.inventory, *arguments, extra=extra, seconds=1800)
-        self.state.mkdir(parents=True, exist_ok=True)
-        (self.state / "last.log").write_text(done.stdout)
-        return done
-
-    def succeed(self, *arguments, **extra) -> str:
-        done = self.run(*arguments, **extra)
-        assert done.returncode == 0, done.stdout[-6000:]
-        return done.stdout
-
-    def result(self, role: str):
-        return json.loads((self.state / f"results/{role}_result.json").read_text())[f"{role}_result"]
-
-    def apply(self, manifest) -> None:
-        self.client.apply(self.client.kind(manifest["apiVersion"], manifest["kind"]), manifest, force=True)
-
-    def find(self, api: str, kind: str, namespace: str | None = None, labels: str = ""):
+    def find(self, *arguments, **options):
         self.client.forget_kinds()  # the tests install and remove CRDs
-        found = self.client.kind(api, kind)
-        return self.client.find(found, namespace, labels) if found else []
+        return super().find(*arguments, **options)
 
     @staticmethod
     def program(name: str) -> Path:

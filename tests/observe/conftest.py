@@ -12,6 +12,6 @@ from support.tree import CHECKOUT
 @pytest.fixture(scope="session")
 def world() -> World:
     made = World(CHECKOUT / ".slipway/observe")
-    made.apply(HERE / "receiver.yml")
+    made.apply_file(HERE / "receiver.yml")
     made.kubectl("rollout", "status", f"--namespace={made.namespace}", "deployment/receiver", "--timeout=80s")
     return made

@@ -62,7 +62,7 @@ def lose_receiver(world: World) -> None:
 
 
 def find_receiver(world: World) -> None:
-    world.apply(HERE / "receiver.yml")
+    world.apply_file(HERE / "receiver.yml")
 
 
 class Users:
@@ -116,7 +116,7 @@ def begun(world: World, causes: list[Cause]) -> dict[str, float]:
         cause.begin(world)
         times[cause.alert] = time.time()
         if (path := HERE / f"causes/{cause.alert}.yml").exists():
-            world.apply(path)
+            world.apply_file(path)
     return times
 
 
@@ -132,7 +132,7 @@ def ended(world: World, causes: list[Cause]) -> Iterator[dict[str, float]]:
 
 def end(world: World, cause: Cause) -> None:
     if (path := HERE / f"causes/{cause.alert}.yml").exists():
-        world.delete(path)
+        world.delete_file(path)
     cause.end(world)
 
 

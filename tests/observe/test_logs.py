@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
 import time
 from collections.abc import Iterator
 from http.client import HTTPException
@@ -22,10 +21,10 @@ LINE = re.compile(r"counted ([0-9a-f]{8} \d+)")
 @pytest.fixture(scope="module")
 def workers(world: World) -> Iterator[list[str]]:
     """Nodes on which a pod counts."""
-    world.apply(HERE / "counting.yml")
+    world.apply_file(HERE / "counting.yml")
     world.kubectl("rollout", "status", f"--namespace={world.namespace}", "daemonset/counting", "--timeout=80s")
     yield world.nodes[1:]
-    world.delete(HERE / "counting.yml")
+    world.delete_file(HERE / "counting.yml")
 
 
 def written(world: World, workers: list[str]) -> set[str]:
@@ -83,7 +82,7 @@ def test_the_store_is_away(world: World, workers: list[str]) -> None:
 
 
 def test_a_node_restarts(world: World, workers: list[str]) -> None:
-    subprocess.run(["podman", "restart", "--time=10", workers[0]], env=world.podman, check=True, capture_output=True, timeout=120)
+    world.podman("restart", "--time=10", workers[0])
     until(lambda: "NotReady" not in world.kubectl("get", "nodes", "--no-headers"), 180, "the node is ready")
     time.sleep(10)
     check(world, workers, "restarting a node")

@@ -5,15 +5,13 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import subprocess
 import sys
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _podman
+from support.standing import Standing
 from support.tree import CHECKOUT
 
 sys.path.append(str(CHECKOUT / "molecule/observability"))
@@ -34,28 +32,26 @@ class Notice:
     annotations: dict[str, str]
 
 
-class World(Environment):
+class World(Standing, Environment):
     def __init__(self, state: Path) -> None:
-        super().__init__(state)
-        summary = json.loads((state / "summary.json").read_text())
+        Standing.__init__(self, HERE / "hosts.yml", state)
+        Environment.__init__(self, state)
         self.namespace = "hello"
-        self.image = next(service["image"] for service in summary["services"] if service["name"] == "faulty")
+        self.image = next(service["image"] for service in self.summary()["services"] if service["name"] == "faulty")
         self.nodes = sorted(node.removeprefix("node/") for node in self.kubectl("get", "nodes", "--output=name").split())
-        self.podman = os.environ | _podman.environment(_artifacts.cache_dir())
 
-    def apply(self, path: Path) -> None:
+    def apply_file(self, path: Path) -> None:
         self._manage("apply", path)
 
-    def delete(self, path: Path) -> None:
+    def delete_file(self, path: Path) -> None:
         self._manage("delete", path, "--wait=false", "--ignore-not-found")
 
     def _manage(self, verb: str, path: Path, *options: str) -> None:
         text = path.read_text().replace("IMAGE", self.image).replace("REGISTRY", self.image.partition("/")[0]).replace("NODE", self.nodes[-1])
-        argv = [*self._kubectl, verb, f"--namespace={self.namespace}", "--filename=-", *options]
-        subprocess.run(argv, input=text, check=True, capture_output=True, text=True, timeout=90)
+        self.kubectl(verb, f"--namespace={self.namespace}", "--filename=-", *options, stdin=text)
 
     def on_node(self, node: str, *argv: str) -> str:
-        return subprocess.run(["podman", "exec", node, *argv], env=self.podman, check=True, capture_output=True, text=True, timeout=90).stdout
+        return self.podman("exec", node, *argv)
 
     def notices(self) -> list[Notice]:
         """Return all alerts that the receiver got, the first one first."""

@@ -19,12 +19,13 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from support.load import load
-from support.playbooks import ansible_playbook
+from support.standing import Standing
 from support.tree import CHECKOUT
 
 INVENTORY = Path(__file__).parent / "hosts.yml"
 SOURCE = Path(__file__).parent / "suspect"
 STATE = CHECKOUT / ".slipway/rollouts"
+HOST = Standing(INVENTORY, STATE)
 AUTHORITY = STATE / "tls/ca.crt"
 USERS = (("", 50, ()), ("orders", 20, ()), ("", 10, ("--header", "X-Team: beta")))
 """Path, requests per second and options of each group of users."""
@@ -92,9 +93,8 @@ class Lane:
         self.folder = STATE / self.name
         shutil.rmtree(self.folder, ignore_errors=True)
         shutil.copytree(STATE / "results", self.folder / "results")
-        self.registry = json.loads((STATE / "results/registry_result.json").read_text())["registry_result"]
-        self._port = json.loads((STATE / "summary.json").read_text())["url"].rpartition(":")[2]
-        self._kubectl = (STATE / "bin/kubectl", f"--kubeconfig={STATE / 'kubeconfig'}", f"--namespace={self.name}")
+        self.registry = HOST.result("registry")
+        self._port = HOST.summary()["url"].rpartition(":")[2]
         self._running = None
         self._settings = {
             "slipway_environment": self.name,
@@ -116,7 +116,7 @@ class Lane:
         started = time.monotonic()
         late = None if killed_after is None else lambda: time.monotonic() - started > killed_after
         extra = self._settings | extra | ({"slipway_services": services} if services else {})
-        done = ansible_playbook("-i", INVENTORY, *arguments, extra=extra, meanwhile=late, seconds=1200)
+        done = HOST.run(*arguments, meanwhile=late, **extra)
         reason = re.search(r"was rolled back[^:]*: (.*)", done.stdout)
         outcome = "rolled back" if reason else {0: "done", 75: "waits", -9: "killed"}.get(done.returncode, "failed")
         if outcome != "rolled back":
@@ -144,8 +144,7 @@ class Lane:
     def objects(self):
         """Return the objects of the namespace that the next release depends on: their numbers, the rules of routes, and unfinished releases."""
         kinds = "deployments,services,networkpolicies,httproutes,configmaps,jobs,poddisruptionbudgets,secrets"
-        argv = [*self._kubectl, "get", kinds, "--output=json"]
-        found = json.loads(subprocess.run(argv, check=True, capture_output=True, timeout=60).stdout)["items"]
+        found = json.loads(HOST.kubectl("get", kinds, f"--namespace={self.name}", "--output=json"))["items"]
         statuses = Counter(each["metadata"].get("labels", {}).get("slipway.platform/status") for each in found)
         return {
             "kinds": Counter(each["kind"] for each in found if each["kind"] != "Secret"),
@@ -155,7 +154,7 @@ class Lane:
 
     def next_decision(self):
         """Wait until the state of the rollout changes, and return the time."""
-        argv = [*self._kubectl, "get", "secrets", "--watch-only", "--output=name", "--request-timeout=60s"]
+        argv = HOST.argv("get", "secrets", f"--namespace={self.name}", "--watch-only", "--output=name", "--request-timeout=60s")
         with subprocess.Popen(argv, stdout=subprocess.PIPE) as watch:
             assert watch.stdout.readline()
             watch.kill()
