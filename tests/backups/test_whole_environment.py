@@ -32,9 +32,18 @@ def seen(world: World) -> dict[str, object]:
         "rows": world.sql("SELECT count(*), sum(hashtext(note)) FROM orders"),
         "secrets": world.kubectl("get", "secrets", "--namespace=slipway-secrets", "--output=jsonpath={.items[*].data}"),
         "CA": (STATE / "tls/ca.crt").read_text(),
-        "history": history.read(Client(connect(STATE / "kubeconfig")), "hello", "hello"),  # not the bytes: the store sorts keys
+        "history": releases(world),
         "images": images(world),
     }
+
+
+def releases(world: World) -> dict[tuple[str, str], list[history.Revision]]:
+    """Return the revisions in all namespaces. Their bytes may differ after a restore, because the store sorts keys."""
+    client = Client(connect(world.kubeconfig))  # a rebuilt cluster has other credentials
+    namespaces = world.kubectl("get", "namespaces", "--output=jsonpath={.items[*].metadata.name}").split()
+    found = {(namespace, name): history.read(client, namespace, name) for namespace in namespaces for name in history.names(client, namespace)}
+    assert found["hello", "hello"]
+    return found
 
 
 def images(world: World) -> str:
