@@ -21,7 +21,7 @@ class ActionModule(CoreAction):
     argument_spec = options.OPTIONS
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Result:
-        return task.environment_status(params, check_mode, progress, self._run, started().command("delete"))
+        return task.environment_status(params, check_mode, progress, self._run, started())
 
     def _run(self, name: str, given: dict[str, Any], progress: Progress) -> dict[str, Any]:
         kind = importlib.import_module(f"ansible_collections.slipway.platform.plugins.action.{name}").ActionModule

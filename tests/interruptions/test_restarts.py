@@ -115,6 +115,8 @@ def test_a_run_starts_an_environment_that_was_switched_off(world: World, tmp_pat
     before = world.visits()
     assert before is not None
     world.podman("kill", *REGISTRIES, *NODES)
+    shown = " ".join(world.succeed("playbooks/status.yml", slipway_backups=saving).split())
+    assert f"stopped: {', '.join(NODES)}. To start them, run: ansible-playbook site.yml -i " in shown
 
     done = run(slipway_backups=saving)
     assert done.returncode == 0, done.stdout

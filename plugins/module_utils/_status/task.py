@@ -10,7 +10,8 @@ from typing import Any, ClassVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._hints import with_verbs
+from ansible_collections.slipway.platform.plugins.module_utils._hints import Started, with_verbs
+from ansible_collections.slipway.platform.plugins.module_utils._status import restart
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
 
 Answer = Mapping[str, Any]
@@ -52,16 +53,19 @@ class _Asker:
             return {"msg": str(error) or type(error).__name__}
 
 
-def environment_status(params: dict[str, Any], check_mode: bool, progress: Progress, run: Run, delete: str) -> Result:
-    """``delete``: the command that deletes unused data."""
+def environment_status(params: dict[str, Any], check_mode: bool, progress: Progress, run: Run, started: Started) -> Result:
     ask, site = _Asker(run, progress), params["site"]
     versions, pulled = _versions(ask, params)
     door = site["commands"].get("door", "")
     backups = ask("Show the age of the last backups and drill", "backup_status", {"site": site}, lambda line: progress(with_verbs(line, door)))
     if params["home"]:
         ask("Show who is changing the environment", "lease", {"home": params["home"], "required": False})
-    unknown = "" if params["asleep"] else _unused(ask, params, delete)
-    return Result(dict(versions), faults(versions, pulled.get("findings", ()), backups["findings"]), unknown, ask.warnings)
+    unknown = "" if params["asleep"] else _unused(ask, params, started.command("delete"))
+    found = faults(versions, pulled.get("findings", ()), backups["findings"])
+    # Asking podman takes time, so a healthy environment is spared it.
+    if (unknown or any(found.values())) and (advice := restart.look(site, (params["home"] or {}).get("host") or "", started)):
+        ask.warnings.append(advice)
+    return Result(dict(versions), found, unknown, ask.warnings)
 
 
 def faults(versions: Answer, pulled: Sequence[Answer], backups: Sequence[Answer]) -> dict[str, str]:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 import stat
 import sys
+from collections.abc import Mapping
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command, _podman
@@ -53,6 +54,12 @@ def mount(cluster: str, source: Path, store_id: str, check_mode: bool) -> list[s
         if done.status:
             raise CommandFailed(f"the backup store {source} can't be mounted in the node {node}: {done.stderr}. It needs Linux 5.2; or use a bucket")
     return list(lacking)
+
+
+def unmounted(processes: Mapping[str, int], source: Path) -> list[str]:
+    """Return the nodes that have not mounted the folder, under whichever id. ``processes``: the first process of each node."""
+    wanted = _identity(source)
+    return [node for node, pid in sorted(processes.items()) if wanted and wanted not in map(_identity, Path(f"/proc/{pid}/root{_IN_NODE}").glob("*"))]
 
 
 def _identity(path: Path) -> tuple[int, int] | None:

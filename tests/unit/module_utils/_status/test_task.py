@@ -9,8 +9,10 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._status.task import Result, environment_status, faults
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing
+from support.tree import CHECKOUT
 
 ANSWERS: dict[str, dict[str, Any]] = {
     "promotion_ledger": {"problem": "", "warnings": ["of the ledger"]},
@@ -48,13 +50,13 @@ def look(backups: bool = False, failing: str = "", **given: Any) -> tuple[Result
     }
     params = dict.fromkeys(("directory", "ledger", "policy", "ca_file", "auth_file", "source", "destination", "asleep", "clones", "tree", "home"), "")
     params |= {"site": site, "services": [{"name": "shop"}, {"source": "x"}], "environments": [], "server_namespaces": []}
-    result = environment_status(params | given, False, lines.append, run, "delete")
+    result = environment_status(params | given, False, lines.append, run, Started(CHECKOUT, CHECKOUT, ["prod"]))
     return result, asked, [line for line in lines if not isinstance(line, Passing)]
 
 
 def test_each_setting_selects_its_modules() -> None:
     for tree, home, asleep, backups, clones in product((False, True), repeat=5):
-        result, asked, _ = look(backups, tree=tree, home=home, asleep=asleep, clones=clones)
+        result, asked, _ = look(backups, tree=tree, home={"host": ""} if home else None, asleep=asleep, clones=clones)
         wanted = {"tree_info": tree, "rollout": not tree, "lease": home, "unused_data": not asleep, "backup_copy": not asleep and (backups or clones)}
         assert set(asked) == {name for name in ANSWERS if wanted.get(name, True)}
         here = asked["promotion_status"]["environments"][0]
