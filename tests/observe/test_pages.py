@@ -17,7 +17,7 @@ from support.waiting import until
 
 PICTURES = CHECKOUT / ".slipway/observe/pictures"
 PANELS = "[...document.querySelectorAll('.vm-predefined-panel')]"
-IDLE = "Requests to a version that is being rolled out"  # this suite rolls out none
+IDLE = "Requests to a version that is being rolled out"  # this suite rolls out none; tests/path reads this panel after its canary
 
 
 @pytest.fixture(scope="module")

@@ -149,6 +149,7 @@ def test_migration(step: Step) -> None:
     if old := got["tally"]["values"].get("1.0.0"):  # a resumed step may begin after the canary
         both = datetime.fromisoformat(old["last"]) - datetime.fromisoformat(got["tally"]["values"]["2.0.0"]["first"])
         assert both > timedelta(seconds=25), "no canary has served beside the old version"
+        assert max(PROD.peaks("Requests to a version that is being rolled out", got["seconds"]), default=0) > 0, "the dashboard does not show the canary"
 
 
 def test_canary(step: Step) -> None:

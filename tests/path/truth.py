@@ -4,16 +4,18 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import socket
 import ssl
-import subprocess
 from dataclasses import dataclass
 from http.client import HTTPMessage, HTTPSConnection
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlencode, urlsplit
 
 from path.place import FIRST, INVENTORY
+from support.standing import Standing
 from support.tree import load_yaml
 
 _LOCAL = FIRST / ".slipway/local"
@@ -60,6 +62,13 @@ class Environment:
     def authority(self) -> Path:
         return FIRST / ".slipway" / self.name / "tls/ca.crt"
 
+    @property
+    def _standing(self) -> Standing:
+        return Standing(self.name, FIRST / ".slipway" / self.name, _LOCAL, FIRST)
+
+    def _get(self, namespace: str, *what: str) -> Any:
+        return json.loads(self._standing.kubectl("get", f"--namespace={namespace}", *what, "--output=json"))
+
     def ask(self, note: str | None = None) -> tuple[str, HTTPMessage]:
         """Read the page of the sample, or add a note."""
         return _ask(self.host, setting("ingress_https_port"), self.authority, "/", {}, note)
@@ -67,10 +76,8 @@ class Environment:
     def digests(self) -> dict[str, set[str]]:
         """Return the digests of each service: those of its Deployments and their pods, and of its scheduled jobs."""
         namespace = f"{setting('slipway_namespace')}-{self.name}"
-        kubectl = [_LOCAL / "bin/kubectl", f"--kubeconfig={_LOCAL}/kubeconfig", f"--namespace={namespace}"]
-        listed = subprocess.run([*kubectl, "get", "deployments,cronjobs,pods", "--output=json"], capture_output=True, check=True, timeout=120).stdout
         found: dict[str, set[str]] = {}
-        for each in json.loads(listed)["items"]:
+        for each in self._get(namespace, "deployments,cronjobs,pods")["items"]:
             about, spec = each["metadata"], each["spec"]
             of_a_job = each["kind"] == "Pod" and [owner["kind"] for owner in about.get("ownerReferences", [])] != ["ReplicaSet"]
             spec = spec.get("jobTemplate", {"spec": spec})["spec"]
@@ -79,6 +86,17 @@ class Environment:
             if f"/{self.level}/" in repository and "/slipway/" not in repository and not of_a_job and "deletionTimestamp" not in about:
                 found.setdefault(about["labels"]["app.kubernetes.io/name"], set()).add(digest)
         return found
+
+    def peaks(self, title: str, seconds: float) -> list[float]:
+        """Return the highest value of each line in a panel of the dashboards, within the last seconds."""
+        pages = self._standing.result("observability")
+        boards, login = self._get(pages["namespace"], "configmap", "dashboards")["data"], pages["login"]
+        [line], *_ = (panel["expr"] for board in boards.values() for row in json.loads(board)["rows"] for panel in row["panels"] if panel["title"] == title)
+        password = base64.b64decode(self._get(login["namespace"], "secret", login["secret"])["data"]["password"]).decode()
+        headers = {"Authorization": "Basic " + base64.b64encode(f"{login['username']}:{password}".encode()).decode()}
+        path = "/api/v1/query?" + urlencode({"query": f"max_over_time(({line})[{seconds:.0f}s:5s])"})
+        text, _ = _ask(urlsplit(pages["url"]).hostname, setting("ingress_https_port"), self.authority, path, headers)
+        return [float(each["value"][1]) for each in json.loads(text)["data"]["result"]]
 
     def tagged(self, service: str, tag: str) -> str:
         """Return the digest that a tag has in the registry."""
