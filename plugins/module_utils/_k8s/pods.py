@@ -8,7 +8,9 @@ Reasons: kubelet (pkg/kubelet/images, pkg/kubelet/kuberuntime, pkg/kubelet/event
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.causes import (
     IMAGE_CAUSES,
@@ -54,6 +56,11 @@ def unschedulable(pod: Object) -> bool:
     """Return whether the scheduler found no node for the pod."""
     scheduled = conditions(pod).get("PodScheduled", {})
     return scheduled.get("status") == "False" and scheduled.get("reason") == "Unschedulable"
+
+
+def ended_with_its_node(end: Mapping[str, Any]) -> bool:
+    """Tell whether a container's state ``terminated`` comes from a restart of its node. Runtime and kubelet then invent the exit codes 255 and 137."""
+    return end.get("reason") in ("Unknown", "ContainerStatusUnknown")
 
 
 def _scheduling(pod: Object, scene: Scene) -> Iterator[Finding]:
@@ -105,6 +112,8 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     if reason in WAITING_CAUSES:
         cause = first_match([UNREAD_CONFIGURATION], message) or WAITING_CAUSES[reason]
         return [_of(pod, cause.reason, f"{label}{cause.text(message)}", cause.next_step, cause.grace, container=name, event=latest(events, "Failed"))]
+    if ended_with_its_node(_last_end(status)):  # whatever it needs is starting, too, so only the timeout decides
+        return [replace(each, grace=None) for each in _probes(pod, status, spec, events)]
     exits = [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
     return exits or [*_probes(pod, status, spec, events)]
 
@@ -115,9 +124,12 @@ def _secret_unread(of_pod: Sequence[Object], of_container: Sequence[Object]) -> 
     return unread >= max(1, sum(e.get("count") or 1 for e in of_container if e.get("message", "").startswith(_FAILED_PULL)))
 
 
+def _last_end(status: Object) -> Object:
+    return (status.get("state") or {}).get("terminated") or (status.get("lastState") or {}).get("terminated") or {}
+
+
 def _exits(pod: Object, status: Object, label: str, events: Sequence[Object], backing_off: bool) -> Iterator[Finding]:
-    now = (status.get("state") or {}).get("terminated") or {}
-    last = now or (status.get("lastState") or {}).get("terminated") or {}
+    last = _last_end(status)
     restarts = status.get("restartCount", 0)
     again = pod["spec"].get("restartPolicy", "Always") != "Never"
     if not last or (last.get("exitCode") == 0 and (not again or not backing_off)):

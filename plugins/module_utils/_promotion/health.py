@@ -8,11 +8,11 @@ from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.pods import ended_with_its_node
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import moments
 
 _ONCE, _OFTEN = timedelta(minutes=1), timedelta(minutes=10)  # the kubelet, too, forgets crashes after ten minutes
 _STARTING = ("ContainerCreating", "PodInitializing")
-_NODE_RESTARTED = ("Unknown", "ContainerStatusUnknown")
 
 
 def problem(ready: int, replicas: int, pods: Iterable[Mapping[str, Any]], now: datetime) -> str:
@@ -36,7 +36,7 @@ def _crashes(pod: Mapping[str, Any], now: datetime) -> Iterator[str]:
 
 
 def _is_recent(end: Mapping[str, Any], restarts: int, now: datetime) -> bool:
-    crashed = bool(end.get("finishedAt")) and end.get("reason") not in _NODE_RESTARTED
+    crashed = bool(end.get("finishedAt")) and not ended_with_its_node(end)
     return crashed and now - moments.parse(end["finishedAt"]) < (_ONCE if restarts < 2 else _OFTEN)
 
 

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Sl
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import process_of, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.pods import ended_with_its_node
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._rollout import queries
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.counts import Counts, total
@@ -39,8 +40,6 @@ T = TypeVar("T")
 UNREADY = "unready"
 """The kind of a verdict on pods that are not ready. The cause may be the cluster."""
 _OF_THE_PROGRAM = ("CrashLoop", "OOMKilled", "ContainerCannotRun", "StartupProbeFailed", "LivenessProbeFailed")
-_OF_THE_NODE = ("Unknown", "ContainerStatusUnknown")
-"""The reasons that a container has after its node was restarted."""
 _NO_METRICS = "there are no metrics: set observability_profile to minimal where Slipway runs the monitoring, or decide with -e rollout=full"
 _STALE = 90
 """Seconds after which a request says nothing about the present."""
@@ -239,7 +238,7 @@ def _ended(pods: Iterable[Object], since: float) -> str:
     for pod in pods:
         for container in (pod.get("status") or {}).get("containerStatuses") or []:
             ended = (container.get("lastState") or {}).get("terminated") or {}
-            if ended.get("reason") in _OF_THE_NODE:
+            if ended_with_its_node(ended):
                 continue
             if container.get("restartCount") and ("finishedAt" not in ended or datetime.fromisoformat(ended["finishedAt"]).timestamp() >= since):
                 status = f"{ended.get('reason', 'an error')} (exit status {ended.get('exitCode', 'unknown')})"

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+from itertools import product
 from pathlib import Path
 from typing import Any
 
@@ -130,6 +131,18 @@ def test_credentials_that_a_node_could_not_read_are_not_called_wrong(pulls: int,
     (found,) = pod_findings(live, Scene([live], [], events))
     assert found.reason == reason
     assert (found.grace is not None and found.grace > 15) is (reason == "PullSecretNotRead")
+
+
+def test_restarts_of_the_node_are_no_crash_loop_and_hide_no_crash() -> None:
+    ends = [{"terminated": {"reason": "Unknown", "exitCode": 255}}, {"terminated": {"reason": "ContainerStatusUnknown", "exitCode": 137}}]
+    for end, restarts, events in product(ends, range(6), ([], [event("Unhealthy", REFUSED)])):
+        for state in (end, {"running": {}}, {"waiting": {"reason": "CrashLoopBackOff"}}, EXITED):
+            live = pod(RUNNING | {"state": state, "lastState": end, "restartCount": restarts})
+            found = pod_findings(live, Scene([live], [], events))
+            if state == EXITED:
+                assert [each.reason for each in found] == ["CrashLoop"]
+            else:
+                assert [(each.reason, each.grace) for each in found] == [("ReadinessProbeFailing", None)] * bool(events and "running" in state)
 
 
 def test_a_pod_that_is_ready_has_nothing_to_say() -> None:
