@@ -53,6 +53,12 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     items.sort(key=lambda item: (place(item.path.relative_to(config.rootpath)), b"" if item.get_closest_marker("in_order") else place(item.nodeid)))
 
 
+def pytest_sessionstart() -> None:
+    """Print the seed at once: a suite that is stopped has no summary."""
+    if "PYTEST_XDIST_WORKER" not in os.environ:
+        print(f"TEST_ORDER={ORDER} chooses the order of the tests, and the rows of big tables")
+
+
 def pytest_collection_finish() -> None:
     gc.freeze()
 

@@ -1,7 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Five changes on a real cluster, each failing at every stage. Then a pod of the old version is deleted. No request may fail.
+"""Changes on a real cluster, each failing at every stage. Then a pod of the old version is deleted. No request may fail.
 
+tests/unit/module_utils/_k8s/test_needs.py plays all changes without pods.
 SLIPWAY_INVENTORY names the inventory of another embedded cluster, such as `local`. The tests replace its services.
 """
 
@@ -18,6 +19,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
 from support.changes import BEFORE, CHANGES, next_version
+from support.rows import few
 from support.standing import Standing
 from support.tree import CHECKOUT
 
@@ -26,7 +28,7 @@ INVENTORY = os.environ.get("SLIPWAY_INVENTORY", HERE / "hosts.yml")
 STATE = CHECKOUT / ".slipway" / os.environ.get("SLIPWAY_INVENTORY", "failures")
 WORLD = Standing(INVENTORY, STATE)
 ROLES = ("image", "ingress", "postgres", "redis", "secrets", "release")
-changes = pytest.mark.parametrize("after", CHANGES.values(), ids=[name.replace(" ", "_") for name in CHANGES])
+changes = pytest.mark.parametrize("after", [pytest.param(CHANGES[name], id=name.replace(" ", "_")) for name in few(CHANGES, 2)])
 
 
 def kubectl(*arguments):

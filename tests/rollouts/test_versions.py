@@ -7,15 +7,21 @@ from __future__ import annotations
 import functools
 
 import pytest
-from rollouts.versions import BAD, BEFORE, GOOD
+from rollouts.versions import BAD, BEFORE, GOOD, SIMULATED
 from rollouts.world import changed, service
+from support.rows import few
 
 VERSIONS = GOOD | BAD
 ENDS = {"equal": "done", "fails 50 %": "rolled back"}
 SHORT = {"requests": 100, "seconds": 10}
 
 
-@pytest.mark.parametrize("name", BAD)
+def played(table):
+    """Return the versions that need real pods, and two of the others."""
+    return [name for name in table if name not in SIMULATED] + few((name for name in table if name in SIMULATED), 2)
+
+
+@pytest.mark.parametrize("name", played(BAD))
 def test_a_bad_version_is_rolled_back(name, lane, row):
     before = lane.begin_with()
     with lane.load() as users:
@@ -26,7 +32,7 @@ def test_a_bad_version_is_rolled_back(name, lane, row):
     assert lane.serving() == before
 
 
-@pytest.mark.parametrize("name", GOOD)
+@pytest.mark.parametrize("name", played(GOOD))
 def test_a_good_version_reaches_all_users(name, lane, row):
     lane.begin_with(BEFORE.get(name))
     with lane.load() as users:
@@ -63,7 +69,7 @@ def undisturbed(lane, name):
     return done.seconds, lane.objects()
 
 
-@pytest.mark.parametrize("percent", range(15, 100, 9))
+@pytest.mark.parametrize("percent", few(range(15, 100, 9), 2))  # test_run.py kills runs at nine moments, without a cluster
 @pytest.mark.parametrize("name", ENDS)
 def test_a_killed_run_is_completed_by_the_next(name, percent, lane, row):
     """Kill the run after a part of its time, as a pipeline's runner that goes away does."""

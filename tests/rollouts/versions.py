@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Versions of the service ``suspect``: variables that plant a fault, and versions that only look suspicious. The old version always has ``BEFORE``."""
 
+USERS = (("", 50, ()), ("orders", 20, ()), ("", 10, ("--header", "X-Team: beta")))
+"""Path, requests per second and options of each group of users."""
+
 BAD = {
     "fails 2 %": {"FAILS": "0.02"},
     "fails 5 %": {"FAILS": "0.05"},
@@ -50,3 +53,7 @@ GOOD = {
 
 _AS_BEFORE = ("fails as before", "slow as before", "one route as slow as before", "one route fails as before", "fails with a header as before")
 BEFORE = {name: GOOD[name] for name in _AS_BEFORE} | {"fails less": GOOD["fails as before"], "slow less": GOOD["slow as before"]}
+
+_OF_REAL_PODS = {"ENDS", "GROWS", "ANSWER", "CLOSES", "STARTS"}
+SIMULATED = [name for name, variables in (BAD | GOOD).items() if _OF_REAL_PODS.isdisjoint(variables)]
+"""The versions that a unit test plays without a cluster."""

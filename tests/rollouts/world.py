@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
+from rollouts.versions import USERS
 from support.load import load
 from support.standing import Standing
 from support.tree import CHECKOUT
@@ -27,8 +28,6 @@ SOURCE = Path(__file__).parent / "suspect"
 STATE = CHECKOUT / ".slipway/rollouts"
 HOST = Standing(INVENTORY, STATE)
 AUTHORITY = STATE / "tls/ca.crt"
-USERS = (("", 50, ()), ("orders", 20, ()), ("", 10, ("--header", "X-Team: beta")))
-"""Path, requests per second and options of each group of users."""
 
 
 @dataclass(frozen=True)

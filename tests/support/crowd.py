@@ -42,7 +42,7 @@ class Shape:
 
     ``errors``: the share that fails with both versions; ``common`` adds to it. ``fails`` and ``refuses``: further 5xx and 4xx of the new one. ``slower``: the
     factor of its durations, which have a ``median`` and a lognormal ``spread``; ``busy`` is that of both. ``stalls``: seconds for which each pod fails, once an
-    hour on average. ``late``: the delay of the metrics, which ``end`` at some time.
+    hour on average. ``late``: the delay of the metrics, which ``end`` at some time. ``seconds``: of a step.
     """
 
     rate: float = 200
@@ -60,6 +60,7 @@ class Shape:
     end: float = math.inf
     weights: tuple[int, ...] = (5, 25, 50)
     warm_up: int | None = None
+    seconds: int = 60
 
 
 @dataclass(frozen=True)
@@ -94,8 +95,11 @@ class Crowd:
             self._counts[new, start, end] = self._draw(new, start) if end - start == TICK else total(parts)
         return self._counts[new, start, end]
 
+    def weight(self, time):
+        return next((weight for since, weight in reversed(self.weights) if since <= time), 0)
+
     def _draw(self, new, time):
-        shape, weight = self.shape, next((weight for since, weight in reversed(self.weights) if since <= time), 0)
+        shape, weight = self.shape, self.weight(time)
         count = self._some(10**7, shape.rate * TICK * (weight if new else 100 - weight) / 10**9)
         if not count:
             return Counts()
@@ -147,9 +151,14 @@ def _buckets(median, spread):
 
 
 def roll_out(shape, seed, samples=3):
+    return watch(Crowd(shape, seed), samples)
+
+
+def watch(crowd, samples=3):
     """Watch a rollout with default settings for a quarter of an hour and the time of so many ``samples``. Below 20 requests a second, later looks are rarer."""
-    strategy = Strategy("shop", shape.strategy, "", shape.weights, 60, 500, 300, warm_up=shape.warm_up)
-    crowd, stage, left = Crowd(shape, seed), Stage(strategy, 1, 0), math.inf
+    shape = crowd.shape
+    strategy = Strategy("shop", shape.strategy, "", shape.weights, shape.seconds, 500, 300, warm_up=shape.warm_up)
+    stage, left = Stage(strategy, 1, 0), math.inf
     patience = 900 + samples * sum(500 / (shape.rate * weight / 100) for weight in strategy.steps[1:])
     crowd.weights.append((0, stage.weight))
     while crowd.now < patience:
