@@ -327,11 +327,14 @@ suites:
       sleep: 350
       vulnerability: 450
   failed-releases:
-    command: pytest -q --numprocesses=0 tests/failed_releases
+    command: pytest -q --numprocesses=0 tests/failed_releases && ansible-playbook playbooks/teardown.yml -i tests/failed_releases/hosts.yml
     cleanup: ansible-playbook playbooks/teardown.yml -i tests/failed_releases/hosts.yml
     cost: 3000
   backups:
-    command: pytest -q --numprocesses=0 tests/backups
+    command: >-
+      pytest -q --numprocesses=0 tests/backups
+      && ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true
+      && rm -rf .slipway-backups/backups .slipway-backups/backups.key
     cleanup: >-
       ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true;
       rm -rf .slipway-backups/backups .slipway-backups/backups.key
