@@ -53,6 +53,7 @@ NOT_WANTED = {
     "nothing was promoted": ["kept_images.yml", "bypassed.yml"],
     "no tag is given": ["tagged.yml"],
     "there is no earlier revision": ["Remove what no revision needs any more"],
+    "the first look has found that no data is absent": ["Look for absent data"],
     "this is no rebuild": ["rebuild/plan.yml", "rebuild/records.yml", "rebuild/data.yml"],
     "the release has not failed, and the first stage has no cluster": [
         "Ensure that the cluster admits only the helpers and the kept releases",
