@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A simulated AWS whose EKS has taken over a Kubernetes API server of this process."""
+"""A simulated AWS whose EKS has taken over the API server of the tests."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from support import aws as simulated
-from support import kube_fake
+from support import kube_api
 from support.aws import Aws
 from support.eks import Account
-from support.kube_fake import KubeApi
+from support.kube_api import KubeApi
 
 from simulator.world import eks
 
@@ -60,5 +60,5 @@ class Rehearsed:
 
 @contextmanager
 def rehearsed(folder: Path) -> Iterator[Rehearsed]:
-    with simulated.running() as aws, kube_fake.running() as api:
+    with simulated.running() as aws, kube_api.running() as api:
         yield Rehearsed(aws, api, folder)

@@ -493,7 +493,7 @@ def test_with_the_external_secret_goes_what_is_to_go(operated: Operated) -> None
     operated.api.put(operated.path(), live | {"metadata": live["metadata"] | {"deletionTimestamp": "2026-11-21T12:00:00Z"}})
     operated.look()
     assert operated.secret() is None
-    assert "finalizers" not in operated.api.objects[operated.path()]["metadata"]
+    assert operated.path() not in operated.api.objects, "it goes with its last finalizer"
 
 
 # -- what is not understood is said

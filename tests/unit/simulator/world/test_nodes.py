@@ -37,7 +37,7 @@ class Scene:
         self.now += seconds
         self.nodes.look()
         live: dict[str, dict[str, Any]] = {name: self.world.api.objects[f"/api/v1/nodes/{name}"] for name in NODES}
-        return {name: node["metadata"]["labels"].get(ZONE, "") for name, node in live.items() if not node["spec"].get("unschedulable")}
+        return {name: node["metadata"].get("labels", {}).get(ZONE, "") for name, node in live.items() if not node["spec"].get("unschedulable")}
 
 
 @pytest.fixture

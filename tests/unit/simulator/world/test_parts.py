@@ -23,7 +23,7 @@ def world(tmp_path: Path) -> Iterator[Rehearsed]:
 
 
 def _workload(world: Rehearsed, kind: str, name: str, image: str, **status: int) -> None:
-    spec = {"replicas": 2, "template": {"spec": {"containers": [{"name": name, "image": image}]}}}
+    spec = {"template": {"spec": {"containers": [{"name": name, "image": image}]}}, **({"replicas": 2} if kind == "Deployment" else {})}
     content: dict[str, Any] = {"apiVersion": "apps/v1", "kind": kind, "metadata": {"name": name, "namespace": "kube-system"}, "spec": spec, "status": status}
     world.api.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
     world.api.put(f"/apis/apps/v1/namespaces/kube-system/{kind.lower()}s/{name}", content)

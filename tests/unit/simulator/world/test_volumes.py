@@ -87,7 +87,7 @@ def test_a_released_volume_goes_with_its_data(scene: Scene) -> None:
     volume = scene.look()["data"]
     (scene.folder / volume["metadata"]["name"] / "file").write_text("content")
     del scene.world.api.objects["/api/v1/namespaces/shop/persistentvolumeclaims/data"]
-    scene.world.api.put(f"/api/v1/persistentvolumes/{volume['metadata']['name']}", {**volume, "status": {"phase": "Released"}})
+    scene.world.api.objects[f"/api/v1/persistentvolumes/{volume['metadata']['name']}"]["status"] = {"phase": "Released"}
     assert scene.look() == {}
     assert list(scene.folder.iterdir()) == []
 
