@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An environment with a backup store, on the small API server of the tests, with the real age and restic."""
+"""An environment with a backup store, on the API server of the tests, with the real age and restic."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.settings 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import ensure, store
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
-from support import kube_fake
+from support import kube_api
 
 
 def quiet(_line: str) -> None:
@@ -24,7 +24,7 @@ def quiet(_line: str) -> None:
 @dataclass
 class Site:
     project: Path
-    api: kube_fake.KubeApi
+    api: kube_api.KubeApi
     settings: dict[str, Any] = field(default_factory=lambda: {"keep": "7d"})
     facts: dict[str, Any] = field(default_factory=lambda: {"embedded": "slipway-none"})
 
@@ -45,7 +45,6 @@ class Site:
 
     def lose_cluster(self) -> None:
         self.api.objects.clear()
-        self.api.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
 
     def person(self, name: str) -> str:
         """Write ``name`` and ``name``.pub, keys of SSH, and return the path of the private one."""
@@ -59,9 +58,14 @@ class Site:
         return {path: path.read_bytes() for path in self.project.rglob("*") if path.is_file() and path.name != "kubeconfig"}
 
 
+def _bind(api: kube_api.KubeApi, _path: str, live: dict[str, Any]) -> None:
+    """Bind a claim to the volume that it names, as the controller of volumes would."""
+    if live["kind"] == "PersistentVolumeClaim" and f"/api/v1/persistentvolumes/{live['spec'].get('volumeName')}" in api.objects:
+        live["status"] = {"phase": "Bound"}
+
+
 @contextmanager
 def site(project: Path) -> Iterator[Site]:
-    with kube_fake.running() as api:
-        made = Site(project, api)
-        made.lose_cluster()
-        yield made
+    with kube_api.running() as api:
+        api.on_write = _bind
+        yield Site(project, api)

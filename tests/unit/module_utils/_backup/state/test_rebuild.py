@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import random
 import shutil
+import uuid
 from collections.abc import Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -30,7 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets.model im
 from ansible_collections.slipway.platform.plugins.module_utils._serving.scene import shape
 from ansible_collections.slipway.platform.plugins.module_utils._team import cache
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
-from support import kube_fake, vault
+from support import kube_api, vault
 from support.actions import run
 
 CLAIM = "/api/v1/namespaces/shop/persistentvolumeclaims/shop-files"
@@ -44,7 +45,7 @@ def release(image: str) -> list[dict[str, Any]]:
 
 @dataclass
 class Shop:
-    """An environment whose cluster is a small API server."""
+    """An environment whose cluster is an API server without nodes."""
 
     folder: Path
     stack: ExitStack
@@ -54,7 +55,7 @@ class Shop:
 
     def lose_all(self) -> None:
         shutil.rmtree(self.folder / "state", ignore_errors=True)
-        self.api = self.stack.enter_context(kube_fake.running())
+        self.api = self.stack.enter_context(kube_api.running())
         self.kubeconfig = self.api.kubeconfig(self.folder)
         self.client = Client(connect(self.kubeconfig))
         for name in ("kube-system", "shop"):
@@ -95,7 +96,9 @@ class Shop:
         secrets.write(self.client, secrets.plan([wanted], [Delivery("shop-db", "shop", "shop-db")], "services", state).changes)
         revisions = history.read(self.client, "shop", "shop")
         history.finish(self.client, "shop", "shop", history.begin(self.client, "shop", "shop", revisions, release(f"r.test/shop@{password}"), 0))
-        self.api.put(CLAIM, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "shop-files", "namespace": "shop"}})
+        # Without a UID, put gives the claim of the next cluster the same one, and no volume would look lost.
+        uid = self.api.objects[CLAIM]["metadata"]["uid"] if CLAIM in self.api.objects else str(uuid.uuid4())
+        self.api.put(CLAIM, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "shop-files", "namespace": "shop", "uid": uid}})
         results.keep(self.folder / "state/results", RESULTS)
         (self.folder / "state/tls").mkdir(exist_ok=True)
         (self.folder / "state/tls/ca.key").write_text(f"CA of {password}")
