@@ -34,13 +34,17 @@ _CREATED: dict[str, str] = {}
 
 @dataclass
 class Fault:
-    """Answers the next ``times`` requests whose method and path contain these with a status and a body instead."""
+    """Answers the next ``times`` requests whose method and path contain these with a status and a body instead. ``exact``: the path is all of theirs."""
 
     method: str
     path: str
     status: int
     body: Object = field(default_factory=dict)
     times: int = 1
+    exact: bool = False
+
+    def meets(self, method: str, target: str) -> bool:
+        return bool(self.times) and self.method in method and (self.path == target if self.exact else self.path in target)
 
 
 class KubeApi:
@@ -134,7 +138,7 @@ class KubeApi:
             self.log.append(f"{method} {target}")
             self.bodies.append(body)
             self.headers.append(headers)
-            fault = next((f for f in self.faults if f.times and f.method in method and f.path in target), None)
+            fault = next((f for f in self.faults if f.meets(method, target)), None)
             if fault:
                 fault.times -= 1
                 return fault.status, fault.body

@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Co
 from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.wait import POLL_SECONDS
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.run import World
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.traffic import Gateway
 from support import score
@@ -69,6 +70,7 @@ class Town:
     """The cluster ``api``, its users, and the weights that the routes had: ``(time, weight)`` by service.
 
     ``left``: requests to the API until the run is killed. ``meanwhile`` is called once, when the run next sleeps. ``plan``: the output of Jobs.
+    ``past_polls``: ``meanwhile`` waits for a longer sleep than a poll. The answer to a write has no new status, so each changed Deployment takes one.
     ``fails``: the message of commands in pods. ``answer``: the values of a service's own queries, or their error.
     ``probes``: the monitoring's own requests in a minute. ``ended``, ``cause``: the last end of its containers.
     """
@@ -81,6 +83,7 @@ class Town:
     commands: list = field(default_factory=list)
     signed: list = field(default_factory=list)
     meanwhile: object = None
+    past_polls: bool = False
     plan: str = ""
     fails: str = ""
     loads: list = field(default_factory=list)
@@ -185,6 +188,8 @@ class Town:
 
     def _sleep(self, seconds):
         self.now += seconds
+        if self.past_polls and seconds <= POLL_SECONDS:
+            return
         other, self.meanwhile = self.meanwhile, None
         if other:
             other()

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, NotReady, Rejected
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
 from ansible_collections.slipway.platform.plugins.module_utils._rollout import task
-from support import kube_fake
+from support import kube_api
 from support.rollout import SCORE, Stopped, Town, Users, version
 from support.serving import serving
 
@@ -24,8 +24,8 @@ PLANNED = SCORE.replace("  rollout:", "  migrate: {args: [migrate], plan: [show,
 
 @pytest.fixture
 def town(tmp_path):
-    with kube_fake.running() as api:
-        yield Town(api, tmp_path / "access")
+    with kube_api.running() as api:
+        yield Town(api, tmp_path / "access", past_polls=True)
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.sett
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import admission, history
 from ansible_collections.slipway.platform.plugins.module_utils._serving import listing
 from ansible_collections.slipway.platform.plugins.module_utils._sign import cosign
-from support import kube_fake, registry, signing
+from support import kube_api, registry, signing
 from support.rollout import Town
 from support.team import KEYS, NAMES, Refused, Team
 from support.tree import CORE
@@ -27,7 +27,7 @@ TOOL = f"tools.example.com/debug@sha256:{'a' * 64}"
 @pytest.fixture
 def team(tmp_path, monkeypatch):
     monkeypatch.setattr(admission, "_RELOAD", 0)
-    with kube_fake.running() as api, registry.serve() as fake, signing.connect(fake) as client:
+    with kube_api.running() as api, registry.serve() as fake, signing.connect(fake) as client:
         made = Team(tmp_path, Town(api, tmp_path), fake, client, monkeypatch)
         made.admission = {"images": [TOOL]}
         (tmp_path / "policy.yml").unlink()
@@ -138,10 +138,11 @@ def test_a_full_list_drops_the_oldest_and_a_rollback_lists_it_again(team, monkey
 
 def test_an_old_cluster_and_missing_rights_stop_the_run_before_any_write(team):
     api = team.town.api
-    api.served["admissionregistration.k8s.io/v1"] = [{"name": "validatingwebhookconfigurations"}]
+    old = {"resources": [{"name": "validatingwebhookconfigurations"}]}
+    api.faults.append(kube_api.Fault("GET", "/apis/admissionregistration.k8s.io/v1", 200, old, times=99, exact=True))
     with pytest.raises(Refused, match=r"needs Kubernetes 1\.30"):
         team.site()
-    api.faults.append(kube_fake.Fault("GET", "validatingadmissionpolic", 403, times=9))
+    api.faults.append(kube_api.Fault("GET", "validatingadmissionpolic", 403, times=9))
     with pytest.raises(Refused, match="Ask for the rights on validatingadmissionpolicies"):
         team.site()
     assert api.writes() == []
@@ -153,7 +154,7 @@ def test_an_old_cluster_and_missing_rights_stop_the_run_before_any_write(team):
 def test_a_release_waits_until_the_new_list_counts(team):
     release(team, 1)
     said = f"denied request: {team.image('stock', 2)} is not released in the namespace hello."
-    late = kube_fake.Fault("PATCH", "slipway-admission-probe", 403, {"message": said})
+    late = kube_api.Fault("PATCH", "slipway-admission-probe", 403, {"message": said})
     team.town.api.faults.append(late)
     release(team, 2)
     assert (late.times, sum("slipway-admission-probe" in line for line in team.town.api.log)) == (0, 2)

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._serving import t
 from ansible_collections.slipway.platform.plugins.module_utils._sign.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
 from cryptography.hazmat.primitives import serialization as form
-from support import actions, kube_fake, registry, signing
+from support import actions, kube_api, registry, signing
 
 KEYS = {name: signing.key(name) for name in ("stage", "ada")}
 HOUR, SOAK = timedelta(hours=1), timedelta(hours=3)
@@ -35,7 +35,7 @@ class Stage:
         self.folder, self.api, self.fake, self.registry = folder, api, fake, client
         self.now, self.options, self.warnings, self.truth = datetime(2026, 11, 21, tzinfo=UTC), {}, [], {each: [] for each in IMAGES}
         monkeypatch.setattr(task, "utc_now", lambda: self.now)
-        api.on_write = self._date
+        api.on_write, self._created = self._date, {}
         self.store = {"kubeconfig": str(api.kubeconfig(folder)), "namespace": "default", "environment": "stage"}
         asked = {"environment": "stage", "registries": [fake.host], "plain_http": [fake.host]}
         self.scope = {"namespace": "default", "state_dir": str(folder), "ledger": str(folder / "ledger.jsonl"), "rejections": asked}
@@ -51,8 +51,8 @@ class Stage:
             self.say("verified", *each, passed=True)
 
     def _date(self, _api, path, live):
-        if "/secrets/release-" in path and not live["metadata"].get("dated"):
-            live["metadata"] |= {"creationTimestamp": moments.text(self.now), "dated": True}
+        if "/secrets/release-" in path:
+            live["metadata"]["creationTimestamp"] = self._created.setdefault(live["metadata"]["uid"], moments.text(self.now))
 
     def image(self, name, number):
         return f"{self.fake.host}/{name}@{self.digests[name, number]}"
@@ -122,7 +122,7 @@ class Stage:
 @pytest.fixture
 def stage(request, tmp_path, monkeypatch):
     fake = registry.FakeRegistry(referrers_api=getattr(request, "param", True))
-    with kube_fake.running() as api, registry.serve(fake), signing.connect(fake) as client:
+    with kube_api.running() as api, registry.serve(fake), signing.connect(fake) as client:
         yield Stage(tmp_path, api, fake, client, monkeypatch)
 
 

@@ -11,15 +11,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._errors import Sl
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._serving.scene import versions
-from support import kube_fake, registry, score, signing
+from support import kube_api, registry, score, signing
 from support.rollout import SCORE, Town
 from support.team import NAMES, PLAIN, Refused, Team
 
 
 @pytest.fixture
 def team(tmp_path, monkeypatch):
-    with kube_fake.running() as api, registry.serve() as fake, signing.connect(fake) as client:
-        made = Team(tmp_path, Town(api, tmp_path), fake, client, monkeypatch)
+    with kube_api.running() as api, registry.serve() as fake, signing.connect(fake) as client:
+        made = Team(tmp_path, Town(api, tmp_path, past_polls=True), fake, client, monkeypatch)
         made.site()
         yield made
 
