@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure the processor time to rebuild a ledger of 1,000 records: python benchmarks/promotion/rebuild.py. It includes that of the servers."""
+"""Measure the processor time to rebuild a ledger of 1,000 records: python benchmarks/promotion/rebuild.py. It includes that of the registry."""
 
 from __future__ import annotations
 

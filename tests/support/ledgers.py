@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Machines that record promotions in one environment, with a registry and a cluster in the process of the test."""
+"""Machines that record promotions in one environment, with a registry and an API server."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._sign import atta
 from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
 from ansible_collections.slipway.platform.plugins.module_utils._sign.statement import PAYLOAD_TYPE, Statement, Subject, encode
 from cryptography.hazmat.primitives.asymmetric import ec
-from support.kube_fake import KubeApi, running
+from support.kube_api import KubeApi, running
 from support.registry import FakeRegistry, serve
 
 CI = KeyFile("ci", ec.generate_private_key(ec.SECP256R1()))
