@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from support import aws, kube_fake
+from support import aws
 from support.alb import Scene, define, scene
 from support.playbooks import HERE, ansible_playbook
 from support.roles import variable
@@ -39,7 +39,7 @@ INPUTS: dict[str, Any] = {
 
 @pytest.fixture
 def world(tmp_path: Path) -> Iterator[Scene]:
-    with aws.running() as simulated, scene(simulated, tmp_path, kube_fake.KubeApi()) as made:
+    with aws.running() as simulated, scene(simulated, tmp_path) as made:
         yield made
 
 
@@ -103,12 +103,11 @@ def test_a_run_a_second_run_and_a_request(world: Scene) -> None:
 
 def test_definitions_that_come_after_the_cluster_are_awaited(world: Scene) -> None:
     kube, defined = world.kube, "/customresourcedefinitions"
-    kube.served.clear()
     for path in [each for each in kube.objects if defined in each]:
         del kube.objects[path]
 
     def meanwhile() -> None:
-        if kube.served:
+        if any(defined in path for path in list(kube.objects)):
             world.look(1)
             return
         world.aws.clock.advance(60)

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
-from support import aws, kube_fake
+from support import aws, kube_api
 from support.playbooks import ansible_playbook
 from support.sleeping import Cluster
 from support.tree import CHECKOUT, load_yaml
@@ -62,7 +62,7 @@ class Site:
 
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[Site]:
-    with aws.running() as simulated, kube_fake.running() as api:
+    with aws.running() as simulated, kube_api.running() as api:
         yield Site(simulated, Cluster(api, tmp_path), tmp_path)
 
 

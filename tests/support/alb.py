@@ -151,8 +151,8 @@ class _Pod(Handler):
 
 
 @contextmanager
-def scene(aws: Aws, folder: Path, api: KubeApi | None = None) -> Iterator[Scene]:
-    with kube_api.running(api) as kube, serving(_Pod) as pod:
+def scene(aws: Aws, folder: Path) -> Iterator[Scene]:
+    with kube_api.running() as kube, serving(_Pod) as pod:
         made = Scene(aws, kube, folder, pod)
         try:
             yield made

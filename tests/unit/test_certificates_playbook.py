@@ -21,9 +21,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.connection i
 from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.options import Place
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
 from moto.acm.models import acm_backends
-from support import aws, kube_fake, pki
+from support import aws, kube_api, pki
 from support.aws_lists import Lists
-from support.kube_fake import KubeApi
+from support.kube_api import KubeApi
 from support.pki import DAY, Issued
 from support.playbooks import HERE, ansible_playbook
 from support.roles import trusted, variable
@@ -116,7 +116,7 @@ class Environment:
 @pytest.fixture
 def environment(tmp_path: Path) -> Iterator[Environment]:
     lists = Lists()
-    with aws.running(backends={"rds": lists.backend("rds", "DescribeCertificates", "DescribeDBInstances")}) as simulated, kube_fake.running() as kube:
+    with aws.running(backends={"rds": lists.backend("rds", "DescribeCertificates", "DescribeDBInstances")}) as simulated, kube_api.running() as kube:
         zone = simulated.client("route53").create_hosted_zone(Name="example.com", CallerReference="1")["HostedZone"]["Id"]
         clock = simulated.clock
         client = Aws(Access(simulated.region, endpoint_url=simulated.url), clock=Clock(clock.monotonic, clock.sleep, clock.now))

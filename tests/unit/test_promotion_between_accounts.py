@@ -19,8 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._oci.registry imp
 from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
-from support import actions, kube_fake
-from support.kube_fake import KubeApi
+from support import actions, kube_api
+from support.kube_api import KubeApi
 from support.playbooks import ansible_playbook
 from support.registry import FakeRegistry, serve
 from support.roles import variable
@@ -211,7 +211,7 @@ class Production:
 def test_the_playbooks_promote_what_two_people_of_production_approved(accounts: Accounts) -> None:
     grant(accounts, registry_pull_accounts=[PROD], registry_approvers=[role(name) for name in PEOPLE])
     plan = f"plan={accounts.folder / 'plan.json'}"
-    with kube_fake.running() as kube:
+    with kube_api.running() as kube:
         production = Production(accounts, kube)
         status, shown = production.run("promote.yml", "-e", "version=v1.4.0", "-e", "candidate=v1.4.0-rc.1", "--check", "-e", f"save={plan[5:]}")
         assert (status, "0 of 2 approvals" in shown) == (2, True), shown
@@ -232,7 +232,7 @@ def test_a_cluster_that_pulls_gets_a_promotion_as_files(accounts: Accounts) -> N
     tree = accounts.folder / "cluster-config"
     tree.mkdir()
     pulls = json.dumps({"slipway_tree": {"path": str(tree), "controller": "flux", "source": "config"}})
-    with kube_fake.running() as kube:
+    with kube_api.running() as kube:
         production = Production(accounts, kube)
         policy = accounts.folder / "policy.yml"
         policy.write_text(re.sub("  approvals.*\n", "", policy.read_text()))
