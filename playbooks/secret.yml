@@ -58,7 +58,7 @@
       slipway.platform.own_secret_info:
         alias: "{{ secret | default(omit) }}"
         purpose: "{{ 'list' if slipway_reads else 'unset' if __unsets else 'set' }}"
-        services: "{{ slipway_services | map(attribute='name') }}"
+        services: "{{ __checkout.services | default(__slipway_score.services) | list }}"
         namespace: "{{ slipway_namespace }}"
         unknown: "{{ __slipway_returned.unknown | default('') }}"
       register: __found
