@@ -32,6 +32,8 @@ def front(port: int, folder: Path, name: str = "localhost", clients: Path | None
     class Handler(socketserver.BaseRequestHandler):
         def handle(self) -> None:
             with suppress(OSError), context.wrap_socket(self.request, server_side=True) as outside, socket.create_connection(("127.0.0.1", port)) as inside:
+                for each in (outside, inside):  # otherwise each body waits 40 ms until its headers are acknowledged
+                    each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 back = threading.Thread(target=relay, args=(inside, outside))
                 back.start()
                 relay(outside, inside)
