@@ -114,6 +114,12 @@ class KubeApi:
         with LOCK:
             self._server.compact()
 
+    def stored(self) -> dict[str, Object]:
+        """Return a copy of the objects as the next request would find them. The test's own changes have no resourceVersion until then."""
+        with LOCK:
+            self._take_turn(writes=False)
+            return copied(self.objects)
+
     def writes(self) -> list[str]:
         return [line for line in self.log if not line.startswith("GET") and "dryRun" not in line and not line.endswith("accessreviews")]
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An environment for whole playbooks: stand-ins for its cluster and registry, and a new checkout for each run."""
+"""An environment for whole playbooks: an API server, a stand-in for its registry, and a new checkout for each run."""
 
 import json
 import os
@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
-from support import actions, kube_fake, tls
+from support import actions, kube_api, tls
 from support.playbooks import ansible_playbook
 from support.registry import serve
 from support.tree import CHECKOUT
@@ -105,7 +105,9 @@ class Prod:
 
     def run(self, playbook, *arguments, ends, settings=None, **extra):
         root = self.checkout(**settings or {})
-        done = ansible_playbook("-i", root / "hosts.yml", f"playbooks/{playbook}.yml", *arguments, extra=extra, environ={"USER": f"user{self.checkouts}"})
+        # The machine has no such user, so Ansible would create the folder ~user1 beside the playbook.
+        person = {"USER": f"user{self.checkouts}", "ANSIBLE_REMOTE_TMP": str(root / ".ansible")}
+        done = ansible_playbook("-i", root / "hosts.yml", f"playbooks/{playbook}.yml", *arguments, extra=extra, environ=person)
         assert done.returncode == ends, done.stdout
         return done.stdout
 
@@ -118,11 +120,10 @@ class Prod:
         assert {method for method, _ in self.registry.requests[asked:]} <= {"GET", "HEAD"}
 
     def _objects(self):
-        return {path: live for path, live in self.kube.objects.items() if "/leases/" not in path and f"/slipway-{self.name}-plans-" not in path}
+        return {path: live for path, live in self.kube.stored().items() if "/leases/" not in path and f"/slipway-{self.name}-plans-" not in path}
 
 
 @contextmanager
 def running_prod(tmp_path):
-    with kube_fake.running() as kube, serve() as registry, tls.front(registry.port, tmp_path) as (host, ca_file):
-        kube.put("/api/v1/namespaces/kube-system", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}})
+    with kube_api.running() as kube, serve() as registry, tls.front(registry.port, tmp_path) as (host, ca_file):
         yield Prod(tmp_path, kube, registry, host, ca_file)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An environment with a folder in the real Vault, whose cluster is a small API server."""
+"""An environment with a folder in the real Vault, whose cluster is an API server without nodes."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import from_object
-from support import kube_fake, vault
+from support import kube_api, vault
 from support.actions import run
 
 SESSION = [{"name": "session"}]
@@ -20,7 +20,7 @@ SESSION = [{"name": "session"}]
 @dataclass
 class Shop:
     server: vault.Server
-    api: kube_fake.KubeApi
+    api: kube_api.KubeApi
     folder: Path
     path: str
     more: dict[str, Any] = field(default_factory=dict)

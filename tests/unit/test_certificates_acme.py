@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """certificates.yml where a CA that speaks ACME signs for the gateway: a renewal goes through the role to the CA, and ends when the new one is served.
 
-The gateway here is a Secret of a small API server and what serves the pair in it: what a role builds and runs in a cluster is left out of the role's copy.
+The gateway here is a Secret of an API server and what serves the pair in it: what a role builds and runs in a cluster is left out of the role's copy.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ from typing import Any
 import pytest
 import yaml
 from cryptography import x509
-from support import acme, kube_fake
+from support import acme, kube_api
 from support.actions import run
-from support.kube_fake import KubeApi
+from support.kube_api import KubeApi
 from support.playbooks import HERE, ansible_playbook
 from support.tls_zoo import Cage, context
 from support.tree import CHECKOUT, load_yaml
@@ -140,7 +140,7 @@ def pebble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[acme.Pebble]:
 
 @pytest.fixture
 def environment(pebble: acme.Pebble, tmp_path: Path) -> Iterator[Environment]:
-    with kube_fake.running() as kube:
+    with kube_api.running() as kube:
         made = Environment(pebble, kube, tmp_path)
         made.order()
         with made.cage.open():

@@ -8,7 +8,7 @@ import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from support import actions, kube_fake
+from support import actions, kube_api
 from support.prod import running_prod
 from support.registry import Fault
 
@@ -85,7 +85,7 @@ def test_no_schedule_repeats_a_failed_release(prod):
     digest = prod.build("one")
     planned = prod.ask("v1.0.0-rc.1", "one")
     assert len(prod.waiting()["promotions"]) == 1, "an interrupted run is resumed"
-    prod.kube.faults.append(kube_fake.Fault("PATCH", "/configmaps/shop", 422, times=99))
+    prod.kube.faults.append(kube_api.Fault("PATCH", "/configmaps/shop", 422, times=99))
     settings = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "shop"}, "data": {"image": digest}}
     assert actions.run("release", kubeconfig=prod.store["kubeconfig"], name="shop", namespace="shop", definitions=[settings])["failed"]
     assert prod.waiting()["promotions"] == []
@@ -166,7 +166,7 @@ def test_an_approver_needs_no_cluster(prod):
     prod.build("one")
     prod.gates(APPROVALS)
     prod.ask("v1.0.0-rc.1", "one")
-    prod.kube.faults.append(kube_fake.Fault("GET", "/", 403, times=99))
+    prod.kube.faults.append(kube_api.Fault("GET", "/", 403, times=99))
     given = {"plan": str(prod.folder / "plan.json"), "signer": "ada", "key": str(prod.folder / "ada.key")}
     prod.run("approve", ends=0, settings={"promotion_ca_file": prod.ca_file}, **given)
     prod.kube.faults.clear()

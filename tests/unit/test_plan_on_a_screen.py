@@ -5,7 +5,6 @@
 import json
 import re
 import shlex
-import uuid
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -23,18 +22,16 @@ FIRST, SECOND = ({"version": f"v{number}.0.0-rc.1", "candidate": f"build-{number
 APPROVALS = {"approvals": {"quorum": 1, "from": ["ada", "bob"], "valid": "24h"}}
 
 
+def finished(api, path, live):
+    stand_in.ready(api, path, live)
+    if live["kind"] == "Job":
+        live["status"] = {"conditions": [{"type": "Complete", "status": "True"}]}
+
+
 @pytest.fixture
-def prod(tmp_path, monkeypatch):
+def prod(tmp_path):
     with stand_in.running_prod(tmp_path) as running:
-        store = running.kube._store
-
-        def inventing(path, live, *more, **named):
-            if live["kind"] == "Job":
-                live["spec"].setdefault("selector", {"matchLabels": {"controller-uid": str(uuid.uuid4())}})
-                live["status"] = {"conditions": [{"type": "Complete", "status": "True"}]}
-            return store(path, live, *more, **named)
-
-        monkeypatch.setattr(running.kube, "_store", inventing)
+        running.kube.on_write = finished
         running.kube.put("/api/v1/namespaces/shop", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}})
         running.created()
         yield running

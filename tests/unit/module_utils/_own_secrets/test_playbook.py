@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import store
-from support import aws, kube_fake
+from support import aws, kube_api
 from support.playbooks import HERE, ansible_playbook
 from support.prod import running_prod
 from support.score import write
@@ -47,7 +47,7 @@ def test_the_role_moves_a_waiting_value_into_the_store(given: dict[str, Any], tm
     done = ansible_playbook("-i", "local", "playbooks/secret.yml", extra=given)
     assert (done.returncode, waiting.exists()) == (0, True), done.stdout
     (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "roles": ["slipway.platform.secrets"]}]))
-    with kube_fake.running() as api:
+    with kube_api.running() as api:
         kubeconfig = api.kubeconfig(tmp_path)
         inputs = {"secrets_kubeconfig": str(kubeconfig), "secrets_waiting_dir": str(waiting.parent), "secrets_wanted": [{"name": NAME, "own": True}]}
         done = ansible_playbook(*HERE, tmp_path / "play.yml", extra=inputs)

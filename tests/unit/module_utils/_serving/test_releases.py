@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.sett
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._promotion import kept, parcel
-from support import actions, kube_fake, score
+from support import actions, kube_api, score
 from support import prod as stand_in
 from support.playbooks import ansible_playbook
 
@@ -164,7 +164,7 @@ def prod(world, stage):
     world.edit(1)
     stage.promote("v1.0.0-rc.1", "build-1")
     world.edit(2, image=1)
-    with kube_fake.running() as kube:
+    with kube_api.running() as kube:
         yield Place(world, "prod", kube, stage)
 
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A real Vault, and an environment with a folder in it whose cluster is a small API server."""
+"""A real Vault, and an environment with a folder in it whose cluster is an API server without nodes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from support import kube_fake, vault
+from support import kube_api, vault
 from support.vault_shop import Shop
 
 
@@ -30,5 +30,5 @@ def shop(server: vault.Server, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     path = f"slipway/v{uuid.uuid4().hex[:8]}"
     monkeypatch.setattr(Path, "home", lambda: tmp_path)
     monkeypatch.setenv("VAULT_TOKEN", server.token(path))
-    with kube_fake.running() as api:
+    with kube_api.running() as api:
         yield Shop(server, api, tmp_path, path)

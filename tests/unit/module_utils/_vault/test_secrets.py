@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._secrets import s
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.ensure import Request, delivery, wanted
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import NAME, Stored, to_object
 from ansible_collections.slipway.platform.plugins.module_utils._vault import ensure, former, kv, settings
-from support import aws, kube_fake, vault
+from support import aws, kube_api, vault
 from support.actions import run
 from support.playbooks import HERE, ansible_playbook
 from support.score import write
@@ -52,7 +52,7 @@ def test_runs_at_the_same_time_all_deliver_the_first_value(shop: Shop) -> None:
     copies = tuple(delivery({"name": name, "secret": name, "namespace": "shop"}) for name in names)
 
     def one(number: int) -> Any:
-        with kube_fake.running() as api:
+        with kube_api.running() as api:
             (shop.folder / str(number)).mkdir()
             own = Shop(shop.server, api, shop.folder / str(number), shop.path)
             request = Request(tuple(wanted({"name": name}) for name in names), copies, "services")
@@ -137,6 +137,8 @@ def test_moving_from_aws_keeps_every_value_and_the_secret_of_the_pods(shop: Shop
         account.log.clear()
         assert [shop.runs(former=old, check_mode=check)["changed"] for check in (True, False, False)] == [True, True, False]
         assert not [call for call in account.log if call.write]
+    assert shop.api.objects[external]["metadata"]["finalizers"] == ["orphan"]
+    shop.api.answer("PATCH", external, {"content-type": "application/merge-patch+json"}, {"metadata": {"finalizers": None}})  # as the garbage collector would
     assert (shop.in_vault, shop.delivered, external in shop.api.objects) == (saved, {"session": {"value": "from AWS"}}, False)
     assert {"propagationPolicy": "Orphan"} in shop.api.bodies
     assert not [line for line in shop.api.log if line.startswith("DELETE /api/v1")]
