@@ -334,7 +334,7 @@ suites:
     command: >-
       pytest -q --numprocesses=0 tests/backups
       && ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true
-      && rm -rf .slipway-backups/backups .slipway-backups/backups.key
+      && env --chdir=.slipway-backups rm -rf backups backups.key
     cleanup: >-
       ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true;
       rm -rf .slipway-backups/backups .slipway-backups/backups.key
