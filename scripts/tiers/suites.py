@@ -64,7 +64,7 @@ class Table:
         return [*(step for suite in self.suites for step in suite.steps), *(suite for suite in selected if not suite.steps)]
 
     def in_turn(self, selected: Sequence[Suite], turn: int) -> list[Suite]:
-        """Return the suites that no change has selected, except those of the node image. Each ``turn`` begins with another, so none is left out for ever."""
+        """Return the suites that no change has selected, except those of the node image. Each ``turn`` begins with another one."""
         others = [suite for suite in self.suites if not (suite in selected or suite.steps or suite.only)]
         first = turn % max(1, len(others))
         return others[first:] + others[:first]
