@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The role eks, run as a playbook runs it: against the simulated AWS, whose clusters are answered for by a small Kubernetes API."""
+"""The role eks, run as a playbook runs it: against the simulated AWS, whose clusters are answered for by the API server of the tests."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from support import kube_fake
+from support import kube_api
 from support.aws import REGION, Aws
-from support.kube_fake import KubeApi
+from support.kube_api import KubeApi
 from support.playbooks import HERE, ansible_playbook
 
 from simulator.corrections.sts import USER
@@ -109,5 +109,5 @@ class Site:
 
 @contextmanager
 def site(aws: Aws, folder: Path) -> Iterator[Site]:
-    with kube_fake.running() as kube:
+    with kube_api.running() as kube:
         yield Site(aws, kube, folder)

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import copy
 import os
 import subprocess
 from collections.abc import Callable, Iterator
@@ -12,11 +11,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from support import kube_fake
+from support import kube_api
 from support.alb import define
 from support.aws import Aws
 from support.eks_role import SNAPSHOT_CLASS
-from support.kube_fake import KubeApi
+from support.kube_api import KubeApi
 from support.packages import packaged
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
@@ -34,28 +33,6 @@ from simulator.world.places import Places
 ACCOUNTS = {"prod": "444455556666", "dev": "111122223333", "stage": "111122223333"}
 MAKE = CHECKOUT / "tests/fixtures/teardown/make.yml"
 PEOPLE = ("slipway-admins", "slipway-developers", "slipway-readers")
-
-
-class Cluster(KubeApi):
-    """With what a cluster's own controllers do: finalizers hold, and what is in a namespace goes with it. ``gone``: nobody answers any more."""
-
-    def _delete(self, path: str, body: dict[str, Any], dry: bool) -> tuple[int, Any]:
-        live = self.objects.get(path)
-        if live and not dry and live["metadata"].get("finalizers"):
-            live["metadata"].setdefault("deletionTimestamp", "2026-11-21T12:00:00Z")
-            return 200, copy.deepcopy(live)
-        answer = super()._delete(path, body, dry)
-        if live and not dry and live["kind"] == "Namespace":
-            for inside in [each for each in self.objects if f"/namespaces/{live['metadata']['name']}/" in each]:
-                del self.objects[inside]
-        return answer
-
-    def _store(self, path: str, live: dict[str, Any], manager: str, operation: str, dry: bool = False, fields: dict[str, Any] | None = None) -> dict[str, Any]:
-        stored = super()._store(path, live, manager, operation, dry, fields)
-        metadata = stored["metadata"]
-        if not dry and metadata.get("deletionTimestamp") and not metadata.get("finalizers"):
-            del self.objects[path]
-        return stored
 
 
 class Environment:
@@ -152,7 +129,7 @@ class Environment:
 
 @contextmanager
 def environment(aws: Aws, folder: Path, name: str = "prod") -> Iterator[Environment]:
-    with kube_fake.running(Cluster()) as kube:
+    with kube_api.running() as kube:
         made = Environment(aws, kube, folder, name)
         try:
             yield made
