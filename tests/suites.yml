@@ -131,7 +131,7 @@ suites:
       - tests/unit/module_utils/_sign
       - tests/unit/module_utils/_versions
       - tests/unit/test_promotion_between_accounts.py
-    cost: 200
+    cost: 405 # measured
   unit-release:
     slow:
       - benchmarks/load
@@ -159,7 +159,7 @@ suites:
       - tests/unit/roles/test_registry.py
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
-    cost: 850
+    cost: 709 # measured
   unit-core:
     slow:
       - tests/unit/callback
@@ -181,7 +181,7 @@ suites:
       - tests/unit/conformance
       - tests/unit/modules
       - tests/unit/plugin_utils
-    cost: 100
+    cost: 218 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_backup]
     cost: 300
@@ -312,20 +312,20 @@ suites:
     cleanup: make path-test ARGS="-k test_removal" || { make -C "${TMPDIR:-/tmp}/slipway-path/first" local-down ARGS="-e save=false"; false; }
     runs: [examples/notes, inventories/local*, slipway] # the page's commands
     reads: [docs/local-prod.md]
-    cost: 100
+    cost: 50 # measured
     always: migration
     steps:
-      creation: 480
-      approvals: 550
-      migration: 1250
-      canary: 920
-      hotfix: 1450
-      rollback: 270
-      rotation: 140
-      restore: 270
-      rename: 1100
-      sleep: 350
-      vulnerability: 450
+      creation: 338 # measured
+      approvals: 233 # measured
+      migration: 429 # measured
+      canary: 305 # measured
+      hotfix: 499 # measured
+      rollback: 113 # measured
+      rotation: 56 # measured
+      restore: 114 # measured
+      rename: 373 # measured
+      sleep: 77 # measured
+      vulnerability: 160 # measured
   failed-releases:
     command: pytest -q --numprocesses=0 tests/failed_releases && ansible-playbook playbooks/teardown.yml -i tests/failed_releases/hosts.yml
     cleanup: ansible-playbook playbooks/teardown.yml -i tests/failed_releases/hosts.yml
