@@ -101,9 +101,9 @@ UNREAD_PULL_SECRET = Cause(
 
 # A busy node has not read the object yet, and tries again (kubelet, pkg/kubelet/util/manager/watch_based_manager.go).
 UNREAD_CONFIGURATION = Cause(
-    ("failed to sync configmap cache", "failed to sync secret cache"),
+    ("failed to sync configmap cache", "failed to sync secret cache", "services have not yet been read"),
     "ConfigurationNotRead",
-    "waits until its node has read a Secret or ConfigMap",
+    "waits until its node has read a Secret or ConfigMap, or the Services",
     "check the node's load and its connection to the API server",
     60.0,
 )

@@ -30,6 +30,8 @@ _NO_NODE = 8.0
 _NO_NEW_NODE = 60.0
 """Seconds for Karpenter to react: it gathers pods for up to 10 s first (its setting BATCH_MAX_DURATION), and then chooses a node, which a busy one does late.
 A release that gives up too early goes back to the previous one although nothing is wrong."""
+_AFTER_RESTART = 90.0
+"""Seconds for a container that fails after a restart of its node. Whatever it needs is starting, too, and its count of restarts includes the node's."""
 _FAILED_PULL = "Failed to pull image"
 # containerd repeats the name of the image three times
 _REPEATED = re.compile(r"(?<=: )(?:failed to (?:pull and unpack image|resolve reference) \"[^\"]+\": )+")
@@ -112,10 +114,14 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     if reason in WAITING_CAUSES:
         cause = first_match([UNREAD_CONFIGURATION], message) or WAITING_CAUSES[reason]
         return [_of(pod, cause.reason, f"{label}{cause.text(message)}", cause.next_step, cause.grace, container=name, event=latest(events, "Failed"))]
-    if ended_with_its_node(_last_end(status)):  # whatever it needs is starting, too, so only the timeout decides
-        return [replace(each, grace=None) for each in _probes(pod, status, spec, events)]
-    exits = [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
-    return exits or [*_probes(pod, status, spec, events)]
+    end, restarted = _last_end(status), scene.restarted_at(pod)
+    shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= restarted
+    with_node = shut_down or ended_with_its_node(end)
+    exits = [] if with_node else [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
+    found = exits or [*_probes(pod, status, spec, events)]
+    if with_node or status.get("ready"):  # it has not failed since, so only the timeout decides
+        return [replace(each, grace=None) for each in found]
+    return [replace(each, grace=_AFTER_RESTART) if restarted and each.grace is not None else each for each in found]
 
 
 def _secret_unread(of_pod: Sequence[Object], of_container: Sequence[Object]) -> bool:

@@ -34,6 +34,10 @@ class Scene:
         """Return whether an autoscaler (Cluster Autoscaler, Karpenter) announced a new node for a pod. The pod then waits, and does not fail."""
         return any(event.get("reason") in ("TriggeredScaleUp", "Nominated") for event in self.events_of(pod))
 
+    def restarted_at(self, pod: Object) -> str:
+        """Return when the node last had to start the whole pod again, as after its own restart; empty if no event tells of that."""
+        return max((_event_time(event) for event in self.events_of(pod) if event.get("reason") == "SandboxChanged"), default="")
+
     def replica_set_of(self, deployment: Object) -> Object | None:
         """Return the replica set of the deployment's current template. Older ones may be broken without harm."""
         revision = annotation(deployment, "deployment.kubernetes.io/revision")

@@ -145,6 +145,21 @@ def test_restarts_of_the_node_are_no_crash_loop_and_hide_no_crash() -> None:
                 assert [(each.reason, each.grace) for each in found] == [("ReadinessProbeFailing", None)] * bool(events and "running" in state)
 
 
+def test_only_an_exit_after_the_restart_of_the_node_is_a_crash_and_it_gets_time() -> None:
+    restart = event("SandboxChanged", "Pod sandbox changed") | {"lastTimestamp": "2026-01-01T10:05:00Z"}
+    for code, restarts, minute, state in product((1, 137, 143), range(3, 7), (4, 5, 6), ({"running": {}}, {"waiting": {"reason": "CrashLoopBackOff"}})):
+        end = {"terminated": {"reason": "Error", "exitCode": code, "finishedAt": f"2026-01-01T10:0{minute}:00Z"}}
+        live = pod(RUNNING | {"state": state, "lastState": end, "restartCount": restarts})
+        assert [each.grace for each in pod_findings(live, Scene([live], [], [restart]))] == [90] * (minute > 5)
+        assert [each.grace for each in pod_findings(live, Scene([live], [], []))] == [0]
+
+
+def test_earlier_crashes_of_a_ready_container_end_no_wait() -> None:
+    for restarts in range(1, 7):
+        live = pod(RUNNING | {"ready": True, "lastState": EXITED, "restartCount": restarts})
+        assert [each.grace for each in pod_findings(live, Scene([live], [], []))] == [None]
+
+
 def test_a_pod_that_is_ready_has_nothing_to_say() -> None:
     live = pod(RUNNING | {"ready": True})
     assert pod_findings(live, Scene([live], [], [event("Unhealthy", REFUSED)])) == []
