@@ -71,7 +71,8 @@ class Started:
 
     def of(self, environment: str) -> Started:
         """Return the start of a run in another environment, whose inventory is in ``inventories/``, or else beside this one."""
-        beside = [(self.folder / each).parent / environment for each in self.inventories[:1]]
+        given = [self.folder / each for each in self.inventories[:1]]
+        beside = [(path.parent if path.is_file() else path).parent / environment for path in given]
         found = (each for each in (self.folder / environment, self.folder / "inventories" / environment, *beside) if any(each.glob("hosts*")))
         return replace(self, inventories=[str(next(found, environment))])
 

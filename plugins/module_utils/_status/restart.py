@@ -26,7 +26,7 @@ def look(site: Mapping[str, Any], host: str, started: Started) -> str:
         engine = Engine(podman, _podman.environment(_artifacts.cache_dir()))
         running = engine.processes(cluster["name"])
         stopped = sorted(engine.nodes(cluster["name"]).keys() - running.keys())
-        store = Given.of(site["backups"]).settings.store if site["backups"] else None
+        store = Given.of(site["backups"]).settings.store if site["backups"] and not stopped else None
         unmounted = folder.unmounted(running, store.path) if isinstance(store, Folder) else []
     except (SlipwayError, OSError) as error:
         return f"whether the nodes of the cluster run is unknown: {error}"

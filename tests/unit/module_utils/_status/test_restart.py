@@ -19,6 +19,14 @@ def test_only_stopped_nodes_need_the_run_of_the_host():
         assert all(node in said for node in stopped or unmounted)
 
 
+def test_the_inventory_of_the_host_is_found_beside_that_of_the_guest(tmp_path):
+    for name in ("dev", "prod"):
+        (tmp_path / "envs" / name).mkdir(parents=True)
+        (tmp_path / "envs" / name / "hosts.yml").touch()
+    for start, end in product(("", "./", f"{tmp_path}/"), ("", "/", "/hosts.yml")):
+        assert " -i envs/dev && " in advice(["node"], [], "dev", Started(tmp_path, CHECKOUT, [f"{start}envs/prod{end}"]))
+
+
 def test_the_store_of_a_neighbour_does_not_count(tmp_path, monkeypatch):
     monkeypatch.setattr(folder, "_IN_NODE", str(tmp_path / "node"))
     nodes, store = {"worker": os.getpid()}, tmp_path / "store"
