@@ -49,6 +49,8 @@ class Drill:
 
 
 class World(Standing):
+    command_seconds = 300
+
     def __init__(self) -> None:
         super().__init__(INVENTORY, STATE, project=PROJECT)
 

@@ -114,7 +114,7 @@ def test_a_change_that_succeeds_loses_no_request_and_can_be_rolled_back(site, af
         succeeded(site(next_version(after)))
         served("released")
         assert succeeded(site(next_version(after))) == 0
-        succeeded(WORLD.run("playbooks/rollback.yml"))
+        succeeded(WORLD.run("playbooks/rollback.yml", within=300))
         served("rolled back")
     with users(BEFORE) as served:
         served("at the old addresses")
@@ -129,5 +129,5 @@ def test_the_second_release_removes_the_rest(site):
     assert not any(WORLD.result(role)["kept"] for role in ROLES[1:-1])
     assert "shop" not in kubectl("get", "secrets,deployments", "--output=name") + kubectl("get", "deployments", "--namespace=redis", "--output=name")
     assert succeeded(site(next_version(first))) == 0
-    refused = WORLD.run("playbooks/rollback.yml", revision=str(revision))
+    refused = WORLD.run("playbooks/rollback.yml", within=300, revision=str(revision))
     assert "the Secret shop-postgres, the Secret shop-redis, the host name shop.localhost" in refused.stdout, refused.stdout[-3000:]

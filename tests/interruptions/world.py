@@ -28,11 +28,13 @@ CALL = "import os, urllib.request; urllib.request.urlopen(os.environ['HELLO_URL'
 
 def run(playbook: str = "site.yml", **options: Any) -> subprocess.CompletedProcess[str]:
     """Run a playbook, also before the environment exists."""
-    return Standing(INVENTORY, STATE).run(playbook, **options)
+    return Standing(INVENTORY, STATE).run(playbook, within=World.run_seconds, **options)
 
 
 class World(Standing):
     """The running environment. It only asks and breaks, and never repairs."""
+
+    run_seconds, command_seconds = 900, 180
 
     def __init__(self) -> None:
         super().__init__(INVENTORY, STATE)

@@ -33,6 +33,8 @@ class Notice:
 
 
 class World(Standing, Environment):
+    command_seconds = 90
+
     def __init__(self, state: Path) -> None:
         Standing.__init__(self, HERE / "hosts.yml", state)
         Environment.__init__(self, state)

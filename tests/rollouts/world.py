@@ -27,6 +27,7 @@ INVENTORY = Path(__file__).parent / "hosts.yml"
 SOURCE = Path(__file__).parent / "suspect"
 STATE = CHECKOUT / ".slipway/rollouts"
 HOST = Standing(INVENTORY, STATE)
+HOST.run_seconds, HOST.command_seconds = 1200, 60
 AUTHORITY = STATE / "tls/ca.crt"
 
 

@@ -16,11 +16,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect impo
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
 
-RUN_SECONDS, COMMAND_SECONDS = 1800, 300
-
 
 class Standing:
     """``state``: the environment's folder. ``cluster``: that of the environment which created the cluster, if it is another one."""
+
+    run_seconds, command_seconds = 1800, 120
 
     def __init__(self, inventory: Path | str, state: Path, cluster: Path | None = None, project: Path = CHECKOUT) -> None:
         self.inventory, self.state, self.cluster, self.project = inventory, state, cluster or state, project
@@ -28,12 +28,13 @@ class Standing:
 
     # --- runs
 
-    def run(self, *arguments, meanwhile=None, environ=None, **extra) -> subprocess.CompletedProcess[str]:
-        """Run a playbook as a user does. ``meanwhile``: kill the run when it returns True. The output stays in last.log."""
+    def run(self, *arguments, meanwhile=None, environ=None, within=0, **extra) -> subprocess.CompletedProcess[str]:
+        """Run a playbook as a user does. ``meanwhile``: kill the run when it returns True. ``within``: another time limit. The output stays in last.log."""
         environ = {"ANSIBLE_CONFIG": str(self.project / "ansible.cfg"), **(environ or {})}
-        done = ansible_playbook("-i", self.inventory, *arguments, extra=extra, meanwhile=meanwhile, environ=environ, folder=self.project, seconds=RUN_SECONDS)
-        if self.state.is_dir():  # a teardown may have removed it
-            (self.state / "last.log").write_text(done.stdout)
+        seconds, state = within or self.run_seconds, Path(extra.get("slipway_state_dir", self.state))
+        done = ansible_playbook("-i", self.inventory, *arguments, extra=extra, meanwhile=meanwhile, environ=environ, folder=self.project, seconds=seconds)
+        if state.is_dir():  # a teardown may have removed it
+            (state / "last.log").write_text(done.stdout)
         return done
 
     def succeed(self, *arguments, **options) -> str:
@@ -64,15 +65,15 @@ class Standing:
         return [str(self.cluster / "bin/kubectl"), f"--kubeconfig={self.kubeconfig}", *words]
 
     def kubectl(self, *words: str, stdin: str | None = None) -> str:
-        return _output(self.argv(*words), input=stdin)
+        return _output(self.argv(*words), input=stdin, timeout=self.command_seconds)
 
     def podman(self, *words: str, check: bool = True) -> str:
-        return _output(["podman", *words], check, env=os.environ | _podman.environment(_artifacts.cache_dir()))
+        return _output(["podman", *words], check, env=os.environ | _podman.environment(_artifacts.cache_dir()), timeout=self.command_seconds)
 
 
 def _output(argv: list[str], check: bool = True, **options) -> str:
     try:
-        return subprocess.run(argv, check=check, capture_output=True, text=True, timeout=COMMAND_SECONDS, **options).stdout.strip()
+        return subprocess.run(argv, check=check, capture_output=True, text=True, **options).stdout.strip()
     except subprocess.CalledProcessError as error:
         error.add_note(error.stderr)
         raise
