@@ -99,19 +99,19 @@ observe-test: ## cause every alert, kill the logs' agents and open the pages, on
 	@scripts/bootstrap browser
 	@ansible-playbook site.yml -i tests/observe/hosts.yml
 	@pytest --numprocesses=0 tests/observe $(ARGS)
-	@ansible-playbook playbooks/teardown.yml -i tests/observe/hosts.yml
+	@tests/remove observe
 
 .PHONY: stack-test
 stack-test: machine ## observe an environment with a real Prometheus, Alertmanager and Jaeger, on a cluster of its own; not part of make test
 	@ansible-playbook site.yml -i tests/existing_stack/hosts.yml --tags registry,kind -e @tests/existing_stack/bare.yml
 	@pytest --numprocesses=0 tests/existing_stack $(ARGS)
-	@ansible-playbook playbooks/teardown.yml -i tests/existing_stack/hosts.yml
+	@tests/remove existing_stack
 
 # If a test fails, the environment stays for a look at it.
 .PHONY: neighbours-test
 neighbours-test: machine ## work with the real Vault, Flux, Flagger, external-dns, Velero, Istio and a team's gateway, or with one: ARGS="-k test_flux"; not part of make test
 	@pytest --numprocesses=0 tests/neighbours $(ARGS)
-	@ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+	@tests/remove neighbours
 
 .PHONY: page-test
 page-test: ## open the pages about runs and environments, and the start page, in a browser, which is installed first; not part of make test
@@ -122,7 +122,7 @@ page-test: ## open the pages about runs and environments, and the start page, in
 .PHONY: interruption-test
 interruption-test: machine ## kill runs, programs and nodes under load, and guard a service with a login, in an environment of its own; takes up to an hour, not part of make test
 	@pytest --capture=no --numprocesses=0 tests/interruptions $(ARGS)
-	@ansible-playbook playbooks/teardown.yml -i tests/interruptions/hosts.yml
+	@tests/remove interruptions
 
 # If a test fails, the environment stays for a look at it. Status 5 means that ARGS chose no test of a file.
 .PHONY: rollout-test
@@ -131,7 +131,7 @@ rollout-test: machine ## roll out versions with planted faults under load, in an
 	@pytest --numprocesses=3 --dist=worksteal tests/rollouts/test_versions.py $(ARGS) || [ $$? = 5 ]
 	@pytest --numprocesses=0 tests/rollouts/test_commands.py $(ARGS) || [ $$? = 5 ]
 	@pytest --numprocesses=0 tests/rollouts/test_existing.py $(ARGS) || [ $$? = 5 ]
-	@ansible-playbook playbooks/teardown.yml -i tests/rollouts/hosts.yml
+	@tests/remove rollouts
 	@pytest --numprocesses=0 tests/rollouts/test_aws.py $(ARGS) || [ $$? = 5 ]
 
 .PHONY: conformance

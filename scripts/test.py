@@ -117,7 +117,7 @@ def main(given: argparse.Namespace) -> int:
     if given.within is None:
         due = [each for suite in due for each in suite.steps or [suite]]  # so that each step is measured
     seconds = math.inf if given.within is None else given.within
-    planned = schedule.plan(due, seconds)
+    planned = schedule.together(schedule.plan(due, seconds))
     left_out += [Outcome(suite, left_out=schedule.NO_TIME) for suite in due if suite not in planned]
     for suite in planned:
         print(f"{suite.name:20} about {suite.cost + suite.cluster:5} processor s" + (f", and {suite.fresh} more with empty caches" if suite.fresh else ""))

@@ -2,7 +2,7 @@
 #
 # A row runs one of:
 #   command    a shell command; cleanup removes its cluster after a failure or a stop
-#   scenario   every check of a molecule scenario; consecutive scenarios with the same env share a cluster
+#   scenario   every check of a molecule scenario; scenarios with the same env share a cluster
 #   slow       the unit tests with the mark slow in these files and folders
 # A change selects a row if it touches a file that the row reaches. scripts/tiers/graph.py follows the code from the scenario, the slow tests, or the paths
 # in the command and its make target. These keys name more files and folders; * also matches slashes:
@@ -12,11 +12,12 @@
 # Costs are processor seconds of the host and its containers, and estimates unless they have the comment "measured". `make test ARGS=--write-costs`
 # writes those of the last passes.
 #   cost       with warm caches
+#   cluster    in addition for a cluster that the command leaves standing; rows with the same cleanup share it
 #   fresh      in addition on a fresh machine, for programs that `make test` does not build
 # CI runs a row with these keys after `make test`, whatever has changed:
 #   steps      the costs of tests that build on each other; cost is then that of the cleanup
 #   always     the last step that runs however little time is left
-# Suites run cheapest first, and by name if they cost the same.
+# Suites run cheapest first, and by name if they cost the same. Those that share a cluster follow the first of them.
 
 cluster: 130 # in addition to a scenario's cost, to create and remove its cluster
 
@@ -327,17 +328,12 @@ suites:
       sleep: 77 # measured
       vulnerability: 160 # measured
   failed-releases:
-    command: pytest -q --numprocesses=0 tests/failed_releases && ansible-playbook playbooks/teardown.yml -i tests/failed_releases/hosts.yml
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/failed_releases/hosts.yml
+    command: pytest -q --numprocesses=0 tests/failed_releases && tests/remove failed_releases
+    cleanup: tests/remove failed_releases
     cost: 3000
   backups:
-    command: >-
-      pytest -q --numprocesses=0 tests/backups
-      && ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true
-      && env --chdir=.slipway-backups rm -rf backups backups.key
-    cleanup: >-
-      ansible-playbook playbooks/teardown.yml -i tests/backups/hosts.yml -e save=false -e slipway_purge=true;
-      rm -rf .slipway-backups/backups .slipway-backups/backups.key
+    command: pytest -q --numprocesses=0 tests/backups && tests/remove backups
+    cleanup: tests/remove backups
     cost: 5000
   conformance:
     command: make conformance
@@ -349,54 +345,54 @@ suites:
     fresh: 1200 # compiles Kubernetes
   interruptions:
     command: make interruption-test
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/interruptions/hosts.yml -e save=false
+    cleanup: tests/remove interruptions
     cost: 5400
   observe:
     command: make observe-test
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/observe/hosts.yml -e save=false
+    cleanup: tests/remove observe
     cost: 5400
     fresh: 500 # compiles metrics-server
   stack:
     command: make stack-test
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/existing_stack/hosts.yml
+    cleanup: tests/remove existing_stack
     cost: 900
     fresh: 200 # compiles Jaeger
   rollouts:
     command: make rollout-test
     runs: [tests/rollouts]
-    cleanup: ansible-playbook playbooks/teardown.yml -i tests/rollouts/hosts.yml
+    cleanup: tests/remove rollouts
     cost: 5400
 
   # --- other makers' programs; make neighbours-test runs them all on one cluster
   neighbours-vault:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_vault.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: &leave ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_vault.py
+    <<: &neighbours {cleanup: tests/remove neighbours, cluster: 200}
     cost: 600
   neighbours-flux:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: *leave
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py
+    <<: *neighbours
     cost: 1100
     fresh: 500 # compiles Flux
   neighbours-flagger:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flagger.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: *leave
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flagger.py
+    <<: *neighbours
     cost: 1400
     fresh: 750 # compiles Flux and Flagger
   neighbours-dns:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_dns.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: *leave
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_dns.py
+    <<: *neighbours
     cost: 600
     fresh: 450 # compiles external-dns
   neighbours-velero:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_velero.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: *leave
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_velero.py
+    <<: *neighbours
     cost: 600
     fresh: 400 # compiles Velero
   neighbours-mesh:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_mesh.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: *leave
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_mesh.py
+    <<: *neighbours
     cost: 1500
   neighbours-gateway:
-    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_gateway.py && ansible-playbook playbooks/teardown.yml -i tests/neighbours/hosts.yml
-    cleanup: *leave
+    command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_gateway.py
+    <<: *neighbours
     cost: 700

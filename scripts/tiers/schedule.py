@@ -90,6 +90,11 @@ def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:
     return planned
 
 
+def together(suites: Sequence[Suite]) -> list[Suite]:
+    """Move each suite behind the earlier ones whose cluster it can share."""
+    return sorted(suites, key=lambda suite: next(number for number, first in enumerate(suites) if first is suite or suite.shares_cluster(first)))
+
+
 def run(suites: Sequence[Suite], machine: Machine, seconds: float = math.inf) -> Iterator[Outcome]:
     """Yield an outcome for each suite. The quick ones are never left out for lack of time: they pass or fail."""
     deadline = machine.clock() + seconds - RESERVE

@@ -16,7 +16,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 TABLE = "tests/suites.yml"
 # A file stays with a single worker, so that its fixtures are made once.
 _SLOW_TESTS = "pytest -q --numprocesses=auto --dist=loadfile -m slow"
-_KEYS = {"command", "scenario", "slow", "cost", "fresh", "runs", "reads", "only", "env", "cleanup", "steps", "always"}
+_KEYS = {"command", "scenario", "slow", "cost", "fresh", "runs", "reads", "only", "env", "cleanup", "cluster", "steps", "always"}
 
 
 @dataclass(frozen=True)
@@ -95,7 +95,7 @@ def _suite(name: str, row: Mapping[str, Any], document: Mapping[str, Any], makef
     if scenario := row.get("scenario"):
         command, cleanup, cluster = f"molecule test --destroy=never -s {scenario}", "molecule destroy", document["cluster"]
     else:
-        command, cleanup, cluster = row.get("command") or " ".join([_SLOW_TESTS, *row["slow"]]), row.get("cleanup", ""), 0
+        command, cleanup, cluster = row.get("command") or " ".join([_SLOW_TESTS, *row["slow"]]), row.get("cleanup", ""), row.get("cluster", 0)
     runs = (*([f"molecule/{scenario}"] if scenario else _paths_in(command, makefile)), *row.get("runs", ()))
     only = tuple(row.get("only", ()))
     reads = (*row.get("reads", ()), *(only or document.get("shared", ())))

@@ -307,6 +307,16 @@ def test_each_suite_that_fits_gets_its_turn_after_the_selected_ones():
         assert all(plans) or not fitting, "a suite that is too long has kept the next ones out"
 
 
+def test_each_kind_of_cluster_is_created_once():
+    for chance in map(random.Random, SEEDS):
+        given, commands = document(chance), []
+        given["suites"] |= {name: {"command": "run", "cleanup": "leave", "cluster": 200, "cost": chance.randint(1, 3000)} for name in "abc"}
+        rows = suites.parse(given).suites
+        machine = schedule.Machine(lambda suite, command, seconds, commands=commands: (commands.append(command == suite.cleanup) or 0, ""), float, float)
+        assert sorted(each.suite.name for each in schedule.run(schedule.together(rows), machine)) == sorted(names(rows))
+        assert sum(commands) == len({(row.cleanup, *row.env) for row in rows if row.cluster})
+
+
 def test_a_suite_that_no_longer_fits_leaves_its_time_to_the_next():
     machine = schedule.Machine(lambda suite, command, seconds: (0, ""), float, float)
     outcomes = schedule.run([suites.Suite("long", "a", 9000), suites.Suite("short", "b", 10)], machine, 1000)
