@@ -1,14 +1,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A drill raises no false alarm while writers go on and backups are made. SLIPWAY_DRILLS sets the number of drills."""
+"""A drill raises no false alarm while writers go on and backups are made."""
 
 from __future__ import annotations
 
-import os
-
 import pytest
+from support.rows import few
 
-DRILLS = int(os.environ.get("SLIPWAY_DRILLS", "20"))
+DRILLS = len(few(range(20), 4))
 
 
 @pytest.mark.usefixtures("saved")

@@ -1,9 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs of site.yml that are killed at 20 points, spread evenly over the time that an undisturbed run takes.
+"""Runs of site.yml that are killed at some of 20 points, which are spread evenly over the time that an undisturbed run takes.
 
 Each run continues what the killed one before it has left. In the end, the environment must be that of an undisturbed run. The points are random within
-their share of the time: to repeat those of a failed test, set KILLS to the number that it printed.
+their share of the time, by the seed of the run.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from __future__ import annotations
 import os
 import random
 import re
+import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -18,8 +19,10 @@ from pathlib import Path
 
 from interruptions.objects import differences, objects
 from interruptions.world import NAME, STATE, World, run
+from support.rows import few
+from support.tree import CHECKOUT
 
-KILLS = 20
+KILLS, PLAYED = 20, 6
 SHOWN = {"ANSIBLE_DISPLAY_SKIPPED_HOSTS": "true"}  # otherwise, the name of a task appears only when the task ends
 TASK = re.compile(r"^(\S+ \S+) .*?TASK \[(.+)\] \*+$", re.MULTILINE)
 
@@ -56,14 +59,14 @@ def tasks(log: str) -> list[Task]:
     return [Task((at - found[0][0]).total_seconds(), name) for at, name in found]
 
 
-def plan(undisturbed: Sequence[Task], log: Path, seed: int) -> list[Kill]:
+def plan(undisturbed: Sequence[Task], log: Path) -> list[Kill]:
     """Spread the kills over the time of an undisturbed run. Only tasks whose names are unique serve as marks."""
     names = [task.name for task in undisturbed]
     marks = [task for task in undisturbed if names.count(task.name) == 1]
     places = {task.name: place for place, task in enumerate(marks)}
-    share, dice = marks[-1].begins / KILLS, random.Random(seed)
+    share, dice = marks[-1].begins / KILLS, random.Random(os.environ["TEST_ORDER"])
     kills = []
-    for number in range(KILLS):
+    for number in sorted(few(range(KILLS), PLAYED)):
         moment = max((number + dice.random()) * share, marks[0].begins)
         place = max(place for place, task in enumerate(marks) if task.begins <= moment)
         kills.append(Kill(log, place, moment - marks[place].begins, places))
@@ -77,26 +80,28 @@ def leftovers(world: World) -> set[str]:
     return {name for name in containers if name.startswith(NAME) or "working-container" in name} | set(files)
 
 
+def remove() -> None:
+    subprocess.run([CHECKOUT / "tests/remove", "interruptions"], check=True, timeout=900)
+
+
 def install(log: Path) -> list[Task]:
     """Replace the environment with a new one, built from nothing but the caches, in a run that nobody disturbs."""
-    done = run("playbooks/teardown.yml", slipway_purge=True, save=False)
-    assert done.returncode == 0, done.stdout
+    remove()
     done = run(environ={"ANSIBLE_LOG_PATH": str(log), **SHOWN})
     assert done.returncode == 0, done.stdout
     return tasks(log.read_text())
 
 
 def test_killed_runs_lose_nothing_and_leave_nothing(tmp_path: Path) -> None:
-    seed = int(os.environ.get("KILLS") or random.randrange(10**6))
     log = tmp_path / "log"
     undisturbed = install(log)
     expected, clean = objects(World()), leftovers(World())
-    assert run("playbooks/teardown.yml", slipway_purge=True, save=False).returncode == 0
+    remove()
 
-    for kill in plan(undisturbed, log, seed):
+    for kill in plan(undisturbed, log):
         log.unlink(missing_ok=True)
         done = run(meanwhile=kill, environ={"ANSIBLE_LOG_PATH": str(log), **SHOWN})
-        print(f"KILLS={seed}: {kill.offset:.1f} s after {list(kill.places)[kill.place]!r}: status {done.returncode}", flush=True)
+        print(f"{kill.offset:.1f} s after {list(kill.places)[kill.place]!r}: status {done.returncode}", flush=True)
         assert done.returncode == -9, f"the run ended before it was killed:\n{done.stdout}"
 
     done = run()

@@ -8,14 +8,16 @@ import json
 import os
 import re
 import signal
+import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from pathlib import Path
 
 import pytest
-from interruptions.world import NODES, REGISTRIES, World, load, run
+from interruptions.world import NODES, REGISTRIES, World, load
 from support.waiting import until
+
+pytestmark = pytest.mark.in_order  # the last tests switch the backups off
 
 CALM = 3.0  # seconds of load before and after
 CONTROLLER, *WORKERS = NODES
@@ -87,8 +89,35 @@ PARTS = {
 }
 
 
+@pytest.fixture(scope="module")
+def without_backups(world: World) -> Iterator[None]:
+    world.succeed("site.yml", slipway_backups={})
+    yield
+    world.succeed("site.yml")
+
+
+@pytest.mark.parametrize("started", [False, True], ids=["stopped", "started by hand"])
+def test_the_status_names_the_run_that_brings_the_environment_back(started: bool, world: World) -> None:
+    """PostgreSQL starts only after a run has mounted the backup store again."""
+    before = until(world.visits, 60, "the service answers")
+    world.podman("kill", *REGISTRIES, *NODES)
+    if started:
+        world.podman("start", *REGISTRIES, *NODES)
+        until(lambda: world.kubectl("get", "--raw=/readyz"), 120, "the API answers", despite=(subprocess.SubprocessError,))
+    shown, nodes = " ".join(world.succeed("playbooks/status.yml").split()), ", ".join(NODES)
+    assert (f"lack: {nodes}. To mount it" if started else f"stopped: {nodes}. To start them") + ", run: ansible-playbook site.yml -i " in shown
+
+    world.succeed("site.yml")
+    assert (world.visits() or 0) >= before
+    again = world.succeed("site.yml")
+    assert re.search(r"changed=0 .* failed=0", again), again
+    world.succeed("playbooks/verify.yml")
+
+
 @pytest.mark.parametrize("name", PARTS)
-def test_the_environment_recovers_by_itself(name: str, world: World, table: list[tuple[str, ...]]) -> None:
+def test_the_environment_recovers_by_itself(name: str, world: World, table: list[tuple[str, ...]], request: pytest.FixtureRequest) -> None:
+    if PARTS[name].seconds:  # a node: with backups, it needs the run of the test above
+        request.getfixturevalue("without_backups")
     until(world.is_whole, 180, "everything is ready")
     before = world.visits()
     assert before is not None
@@ -104,26 +133,3 @@ def test_the_environment_recovers_by_itself(name: str, world: World, table: list
     answered = before + result["outcomes"]["200"]
     until(lambda: (world.visits() or 0) >= answered, 20, "the database has every visit")
     assert result["failed"] == 0 or result["failed_within"] < PARTS[name].seconds, json.dumps(result)
-
-
-def test_a_run_starts_an_environment_that_was_switched_off(world: World, tmp_path: Path) -> None:
-    """PostgreSQL starts only after the run has mounted the backup store again."""
-    saving = {"keep": "7d", "store": {"path": str(tmp_path / "store")}}
-    done = run(slipway_backups=saving)
-    assert done.returncode == 0, done.stdout
-    until(world.visits, 60, "the service answers")
-    before = world.visits()
-    assert before is not None
-    world.podman("kill", *REGISTRIES, *NODES)
-    shown = " ".join(world.succeed("playbooks/status.yml", slipway_backups=saving).split())
-    assert f"stopped: {', '.join(NODES)}. To start them, run: ansible-playbook site.yml -i " in shown
-
-    done = run(slipway_backups=saving)
-    assert done.returncode == 0, done.stdout
-    assert (world.visits() or 0) >= before
-    again = run(slipway_backups=saving)
-    assert re.search(r"changed=0 .* failed=0", again.stdout), again.stdout
-    checked = run("playbooks/verify.yml", slipway_backups=saving)
-    assert checked.returncode == 0, checked.stdout
-    done = run()
-    assert done.returncode == 0, done.stdout

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pytest
+from observe.clock import hurry
 from observe.world import HERE, World
 from support.tree import CHECKOUT
 
@@ -14,4 +15,5 @@ def world() -> World:
     made = World(CHECKOUT / ".slipway/observe")
     made.apply_file(HERE / "receiver.yml")
     made.kubectl("rollout", "status", f"--namespace={made.namespace}", "deployment/receiver", "--timeout=80s")
+    hurry(made)
     return made

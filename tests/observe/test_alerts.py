@@ -15,6 +15,7 @@ from dataclasses import dataclass
 from http.client import HTTPException
 
 import pytest
+from observe.clock import FACTOR, limit
 from observe.world import HERE, Notice, World
 from support.tree import CHECKOUT
 from support.waiting import until
@@ -149,12 +150,12 @@ def notices(world: World, cause: Cause, status: str, since: float) -> list[Notic
 @CASES
 def test_an_alert_reaches_its_receiver(world: World, begun: dict[str, float], ended: dict[str, float], cause: Cause) -> None:
     since = begun[cause.alert]
-    until(lambda: bool(notices(world, cause, "firing", since)), max(5, int(since + 60 * cause.minutes - time.time())), f"{cause.alert} arrives")
+    until(lambda: bool(notices(world, cause, "firing", since)), max(5, int(since + limit(cause.minutes) - time.time())), f"{cause.alert} arrives")
     notice = notices(world, cause, "firing", since)[0]
     end(world, cause)
     ended[cause.alert] = time.time()
     print(f"{cause.alert} arrived after {(notice.arrived - since) / 60:.1f} minutes")
-    assert notice.arrived - since < 60 * cause.minutes
+    assert notice.arrived - since < limit(cause.minutes)
     assert (CHECKOUT / notice.annotations["runbook"]).is_file()
     assert notice.labels["environment"] == "observe"
     assert not [text for text in notice.annotations.values() if "{{" in text or "no value" in text or not text]
@@ -162,13 +163,14 @@ def test_an_alert_reaches_its_receiver(world: World, begun: dict[str, float], en
 
 @CASES
 def test_it_ends_with_its_cause(world: World, begun: dict[str, float], ended: dict[str, float], cause: Cause) -> None:
-    left = ended[cause.alert] + 60 * RESOLVED - time.time()
+    left = ended[cause.alert] + limit(RESOLVED) - time.time()
     until(lambda: bool(notices(world, cause, "resolved", begun[cause.alert])), max(5, int(left)), f"{cause.alert} ends")
 
 
-def test_the_heartbeat_does_not_stop(world: World) -> None:
+def test_the_heartbeat_does_not_stop(world: World, begun: dict[str, float]) -> None:
     """Its receiver raises the alarm when it misses one."""
-    times = [notice.arrived for notice in world.notices() if notice.path == "/heartbeat"]
+    since = min(begun.values(), default=0)  # another test may have restarted the receiver's node
+    times = [notice.arrived for notice in world.notices() if notice.path == "/heartbeat" and notice.arrived > since]
     assert len(times) > 2
-    assert max(later - earlier for earlier, later in zip(times, [*times[1:], time.time()], strict=True)) < 7 * 60
+    assert max(later - earlier for earlier, later in zip(times, [*times[1:], time.time()], strict=True)) < 7 * 60 / FACTOR
     assert {notice.labels["alertname"] for notice in world.notices() if notice.path == "/heartbeat"} == {"DeadMansSwitch"}

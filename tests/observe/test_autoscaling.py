@@ -8,12 +8,13 @@ import subprocess
 import sys
 import time
 
+from observe.clock import limit
 from observe.world import World
 from support.tree import CHECKOUT
 from support.waiting import until
 
 LEAST = 2
-DOWN = 8 * 60
+DOWN = limit(8)
 """Seconds until the pods are gone. Kubernetes waits for five minutes before it removes any."""
 
 

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from http.client import HTTPException
 
 import pytest
+from observe.clock import FACTOR, limit
 from observe.world import HERE, World
 from support.waiting import until
 
@@ -73,12 +74,12 @@ def test_the_store_is_away(world: World, workers: list[str]) -> None:
 
     scale(world, 0)
     try:
-        until(lambda: told("firing"), 14 * 60, "TargetMissing arrives")
+        until(lambda: told("firing"), limit(14), "TargetMissing arrives")
     finally:
         scale(world, 1)
-    assert time.time() - began > 600
-    check(world, workers, "ten minutes without the store")
-    until(lambda: told("resolved"), 8 * 60, "TargetMissing ends")
+    assert time.time() - began > 600 / FACTOR
+    check(world, workers, "the time without the store")
+    until(lambda: told("resolved"), limit(8), "TargetMissing ends")
 
 
 def test_a_node_restarts(world: World, workers: list[str]) -> None:
@@ -86,3 +87,4 @@ def test_a_node_restarts(world: World, workers: list[str]) -> None:
     until(lambda: "NotReady" not in world.kubectl("get", "nodes", "--no-headers"), 180, "the node is ready")
     time.sleep(10)
     check(world, workers, "restarting a node")
+    world.succeed("site.yml", "--tags=backup,postgres")  # the node has lost the mount of the backup store

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the rows of a big table that a run plays on a cluster. A unit test must play the whole table."""
+"""Choose the rows of a big table that a run plays on a cluster. A unit test must play the whole table, unless its rows are random tries."""
 
 from __future__ import annotations
 

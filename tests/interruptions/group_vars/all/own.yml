@@ -1,7 +1,6 @@
 ---
 # Overrides settings of the local environment (local.yml links to them), so that both environments can run on one machine.
 slipway_environment: interruptions
-slipway_backups: {} # a killed node loses the mount of the store; one test switches them on for that
 
 registry_port: 5501
 registry_pull_port: 5502

@@ -4,7 +4,6 @@ slipway_environment: observe
 slipway_services:
   - {name: hello, source: examples/hello, replicas: 2}
   - {name: faulty, source: tests/observe/faulty, replicas: 1}
-slipway_backups: {} # a test restarts a node, which would lose the mount of the store
 
 observability_profile: full
 # The tests create this receiver.
