@@ -50,10 +50,15 @@ def test_rows_return_only_after_the_answer_and_the_restore_can_be_undone(world, 
 
 
 def test_a_run_that_is_killed_while_it_copies_has_changed_nothing(world, moment):
+    world.succeed("site.yml", "--tags=release")
+    migrations = world.migrations()
     world.run("playbooks/restore.yml", meanwhile=lambda: bool(copies(world)), service="hello", to=moment)
     assert world.sql("SELECT count(*) FROM orders") == "1"
+    assert world.migrations() == migrations != set()
     delete(world, restore(world, moment))
     assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("100", [])
+    world.succeed("site.yml", "--tags=release")
+    assert world.migrations() - migrations, "the next release migrates the restored data, although no file has changed"
 
 
 def test_a_failed_migration_prints_the_command_that_undoes_it(world, moment, tmp_path):

@@ -61,11 +61,12 @@ def files_of(history: Path) -> set[Path]:
 
 @pytest.mark.usefixtures("orders")
 def test_a_lost_volume_returns_and_a_second_run_changes_nothing(world: World) -> None:
-    before = seen(world)
+    before, migrations = seen(world), world.migrations()
     world.kubectl("delete", "--namespace=postgres", "persistentvolumeclaim/data-postgres-0", "pod/postgres-0")
     assert "restore.yml" in world.run("site.yml", "--tags=release").stdout
     succeeded(world.run(RESTORE, confirm=NAME))
     assert seen(world) == before
+    assert world.migrations() - migrations, "the migration runs on the restored data"
     assert "changed=0" in succeeded(world.run("site.yml"))
 
 

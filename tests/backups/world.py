@@ -68,6 +68,11 @@ class World(Standing):
         volumes = self.kubectl("get", "persistentvolumes", "--output=jsonpath={.items[*].spec.claimRef.namespace}").split()
         return [each for each in (*self.kubectl("get", "namespaces", "--output=jsonpath={.items[*].metadata.name}").split(), *volumes) if each == NAMESPACE]
 
+    def migrations(self) -> set[str]:
+        """Return the ids of hello's completed Jobs."""
+        own = "--selector=app.kubernetes.io/name=hello,app.kubernetes.io/component=migration"
+        return set(self.kubectl("get", "jobs", "--namespace=hello", own, "--output=jsonpath={.items[?(@.status.succeeded)].metadata.uid}").split())
+
     def sql(self, script: str) -> str:
         """Run statements in hello's database, as the superuser."""
         return self.kubectl(*_PSQL, stdin=script)
