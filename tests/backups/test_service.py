@@ -26,10 +26,6 @@ def delete(world: World, *names: str) -> None:
         assert done.returncode == 0, done.stdout
 
 
-def copies(world: World) -> list[str]:
-    return world.sql("SELECT datname FROM pg_database WHERE datname ~ '[.]'").split()
-
-
 @pytest.fixture
 def moment(world):
     """The last moment at which the table orders had its rows."""
@@ -42,21 +38,21 @@ def test_rows_return_only_after_the_answer_and_the_restore_can_be_undone(world, 
     refused = world.run("playbooks/restore.yml", service="hello", to=moment)
     assert refused.returncode != 0
     assert re.search(r"public.orders +1 +100", refused.stdout), refused.stdout
-    assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("1", [])
+    assert (world.sql("SELECT count(*) FROM orders"), world.copies()) == ("1", [])
     kept = restore(world, moment)
     assert world.sql("SELECT count(*) FROM orders") == "100"
     delete(world, restore(world, kept))
-    assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("1", [])
+    assert (world.sql("SELECT count(*) FROM orders"), world.copies()) == ("1", [])
 
 
 def test_a_run_that_is_killed_while_it_copies_has_changed_nothing(world, moment):
     world.succeed("site.yml", "--tags=release")
     migrations = world.migrations()
-    world.run("playbooks/restore.yml", meanwhile=lambda: bool(copies(world)), service="hello", to=moment)
+    world.run("playbooks/restore.yml", meanwhile=lambda: bool(world.copies()), service="hello", to=moment)
     assert world.sql("SELECT count(*) FROM orders") == "1"
     assert world.migrations() == migrations != set()
     delete(world, restore(world, moment))
-    assert (world.sql("SELECT count(*) FROM orders"), copies(world)) == ("100", [])
+    assert (world.sql("SELECT count(*) FROM orders"), world.copies()) == ("100", [])
     world.succeed("site.yml", "--tags=release")
     assert world.migrations() - migrations, "the next release migrates the restored data, although no file has changed"
 

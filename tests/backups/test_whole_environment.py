@@ -99,3 +99,6 @@ def test_the_old_history_returns_after_an_empty_start(world: World) -> None:
     succeeded(world.run(RESTORE, confirm=NAME))
     assert seen(world) == before
     assert files_of(old) == files
+    [kept] = world.copies()  # the data of the empty start
+    world.succeed("playbooks/delete.yml", copy=kept.partition(".")[2])
+    assert world.copies() == []

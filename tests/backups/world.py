@@ -68,6 +68,10 @@ class World(Standing):
         volumes = self.kubectl("get", "persistentvolumes", "--output=jsonpath={.items[*].spec.claimRef.namespace}").split()
         return [each for each in (*self.kubectl("get", "namespaces", "--output=jsonpath={.items[*].metadata.name}").split(), *volumes) if each == NAMESPACE]
 
+    def copies(self) -> list[str]:
+        """Return the databases that restores have made or kept."""
+        return self.sql("SELECT datname FROM pg_database WHERE datname ~ '[.]'").split()
+
     def migrations(self) -> set[str]:
         """Return the ids of hello's completed Jobs."""
         own = "--selector=app.kubernetes.io/name=hello,app.kubernetes.io/component=migration"
