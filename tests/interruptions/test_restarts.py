@@ -97,7 +97,7 @@ def without_backups(world: World) -> Iterator[None]:
 
 
 @pytest.mark.parametrize("started", [False, True], ids=["stopped", "started by hand"])
-def test_the_status_names_the_run_that_brings_the_environment_back(started: bool, world: World) -> None:
+def test_the_status_brings_the_environment_back_or_names_the_run(started: bool, world: World) -> None:
     """PostgreSQL starts only after a run has mounted the backup store again."""
     before = until(world.visits, 60, "the service answers")
     world.podman("kill", *REGISTRIES, *NODES)
@@ -105,9 +105,12 @@ def test_the_status_names_the_run_that_brings_the_environment_back(started: bool
         world.podman("start", *REGISTRIES, *NODES)
         until(lambda: world.kubectl("get", "--raw=/readyz"), 120, "the API answers", despite=(subprocess.SubprocessError,))
     shown, nodes = " ".join(world.succeed("playbooks/status.yml").split()), ", ".join(NODES)
-    assert (f"lack: {nodes}. To mount it" if started else f"stopped: {nodes}. To start them") + ", run: ansible-playbook site.yml -i " in shown
-
-    world.succeed("site.yml")
+    advice = f"lack: {nodes}. To mount it" if started else f"stopped: {nodes}. To start them"
+    if f"{advice}, run: ansible-playbook site.yml -i " in shown:
+        world.succeed("site.yml")
+    else:  # the status has mounted the store, to read it
+        assert started, shown
+        until(lambda: world.visits() and world.is_whole(), 240, "everything is ready without another command")
     assert (world.visits() or 0) >= before
     again = world.succeed("site.yml")
     assert re.search(r"changed=0 .* failed=0", again), again

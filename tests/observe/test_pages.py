@@ -84,7 +84,8 @@ def test_the_start_page_shows_an_outage_and_leads_to_its_traces(world: World, ta
     assert page.rows()["hello"]["Version"].startswith("sha-")
     world.kubectl("scale", f"--namespace={world.namespace}", "deployment/hello", "--replicas=0")
     try:
-        until(lambda: shows("of the requests to hello fail", "#alerts"), 300, "the open page shows the alert")
+        # The alert may still fire from the test that stops PostgreSQL.
+        until(lambda: shows("of the requests to hello fail", "#alerts") and "scaled to 0" in page.text("body"), 300, "the open page shows the outage")
         row = page.rows()["hello"]
         assert (row["Health"].partition(";")[0], row["Budget left"]) == ("down", "used up")
         assert re.match(r"hello .*down", page.text("h1"))

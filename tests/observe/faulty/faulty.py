@@ -29,6 +29,7 @@ class Service(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["Content-Length"])).decode()
         print(f"{self.path} {body}\n", end="", flush=True)  # in one piece, since two notifications may arrive at once
         self.answer(200, "")
+        self.close_connection = True  # an open one would outlive the Service that a test deletes
 
     def answer(self, status: int, text: str) -> None:
         body = text.encode()
