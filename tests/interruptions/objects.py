@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Mapping
+from pathlib import Path
 from typing import Any
 
 from interruptions.world import NAME, World
@@ -27,7 +28,9 @@ def objects(world: World) -> dict[str, Any]:
     """
     listed = world.kubectl("api-resources", "--verbs=list", "--output=name").split()
     kinds = [kind for kind in listed if kind.partition(".")[0] not in DERIVED and not kind.endswith(".metrics.k8s.io")]
-    found = json.loads(world.kubectl("get", ",".join(kinds), "--all-namespaces", "--output=json"))["items"]
+    text, backups = world.kubectl("get", ",".join(kinds), "--all-namespaces", "--output=json"), world.result("backup")
+    store = json.loads(Path(backups["location"], "store.json").read_text())["id"]
+    found = json.loads(text.replace(store, "STORE").replace(backups["history"], "HISTORY"))["items"]
     names = {_name(item): item for item in found if not _name(item).startswith(("Secret hello/release-", f"ConfigMap pod-network/{NAME}-"))}
     return {name: _clean(_content(item)) for name, item in names.items()}
 
@@ -50,7 +53,7 @@ def _content(item: Mapping[str, Any]) -> dict[str, Any]:
     kind, metadata = item["kind"], item["metadata"]
     content = {name: value for name, value in item.items() if name not in ("metadata", "status")} | {"labels": metadata.get("labels", {})}
     if kind == "PersistentVolume":
-        return {name: item["spec"][name] for name in ("accessModes", "capacity", "storageClassName")}
+        return {name: item["spec"].get(name) for name in ("accessModes", "capacity", "storageClassName")}
     if kind == "Secret" or metadata["name"] == "kube-root-ca.crt" or (kind == "ConfigMap" and metadata.get("namespace") in OWN):
         return {**content, "data": sorted(item.get("data", {}))}
     return content
