@@ -11,7 +11,8 @@ from rollouts.world import Lane
 
 @pytest.fixture(scope="session")
 def lane(worker_id):
-    return Lane(0 if worker_id == "master" else int(worker_id.removeprefix("gw")))
+    """Tests without workers get a fourth lane. The judge would excuse a fault for minutes if the lane had just served planted ones."""
+    return Lane(3 if worker_id == "master" else int(worker_id.removeprefix("gw")))
 
 
 @pytest.fixture
