@@ -49,6 +49,8 @@ def pod_findings(pod: Object, scene: Scene) -> list[Finding]:
         for container in statuses or []:
             spec: Object = next((s for s in specs or [] if s["name"] == container["name"]), {})
             found += _container_findings(pod, container, spec, label, scene)
+    if scene.restarted_at(pod):
+        found = [each if each.grace is None else replace(each, grace=max(each.grace, _AFTER_RESTART)) for each in found]
     if status.get("phase") == "Failed" and status.get("reason") in ("Evicted", "UnexpectedAdmissionError", "NodeAffinity", "OutOfcpu", "OutOfmemory"):
         found.append(_of(pod, status["reason"], status.get("message", "refused by its node"), "see the node's capacity and the pod's requests", 8))
     return found
@@ -114,14 +116,14 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     if reason in WAITING_CAUSES:
         cause = first_match([UNREAD_CONFIGURATION], message) or WAITING_CAUSES[reason]
         return [_of(pod, cause.reason, f"{label}{cause.text(message)}", cause.next_step, cause.grace, container=name, event=latest(events, "Failed"))]
-    end, restarted = _last_end(status), scene.restarted_at(pod)
-    shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= restarted
+    end = _last_end(status)
+    shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= scene.restarted_at(pod)
     with_node = shut_down or ended_with_its_node(end)
     exits = [] if with_node else [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
     found = exits or [*_probes(pod, status, spec, events)]
     if with_node or status.get("ready"):  # it has not failed since, so only the timeout decides
         return [replace(each, grace=None) for each in found]
-    return [replace(each, grace=_AFTER_RESTART) if restarted and each.grace is not None else each for each in found]
+    return found
 
 
 def _secret_unread(of_pod: Sequence[Object], of_container: Sequence[Object]) -> bool:
@@ -138,11 +140,11 @@ def _exits(pod: Object, status: Object, label: str, events: Sequence[Object], ba
     last = _last_end(status)
     restarts = status.get("restartCount", 0)
     again = pod["spec"].get("restartPolicy", "Always") != "Never"
-    if not last or (last.get("exitCode") == 0 and (not again or not backing_off)):
+    killed = next((e for e in reversed(events) if e.get("reason") == "Killing" and "failed" in e.get("message", "")), None)
+    if not last or (last.get("exitCode") == 0 and not (again and (backing_off or killed))):
         return
     running = "running" in (status.get("state") or {})
     count = restarts + (0 if running else 1)
-    killed = next((e for e in reversed(events) if e.get("reason") == "Killing" and "failed" in e.get("message", "")), None)
     common = {"container": status["name"], "previous": running, "event": show(killed) if killed else latest(events, "BackOff")}
     grace = 0.0 if count >= 3 or (not again and not status.get("ready")) else 6.0 if backing_off or count == 2 else None
     if last.get("reason") == "OOMKilled" or (last.get("exitCode") == _KILLED and not killed):

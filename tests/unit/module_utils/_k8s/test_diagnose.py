@@ -154,6 +154,20 @@ def test_only_an_exit_after_the_restart_of_the_node_is_a_crash_and_it_gets_time(
         assert [each.grace for each in pod_findings(live, Scene([live], [], []))] == [0]
 
 
+def test_each_cause_gets_time_after_a_restart_of_the_node() -> None:
+    restart = event("SandboxChanged", "Pod sandbox changed") | {"lastTimestamp": "2026-01-01T10:05:00Z"}
+    for reason in ("RunContainerError", "CreateContainerConfigError", "CreateContainerError", "ErrImagePull"):
+        live = pod(RUNNING | {"state": {"waiting": {"reason": reason}}})
+        assert [each.grace for each in pod_findings(live, Scene([live], [], [restart]))] == [90]
+
+
+def test_a_failed_liveness_probe_is_named_however_the_program_ends() -> None:
+    killed = event("Killing", "Container app failed liveness probe, will be restarted")
+    for code in (0, 1, 137, 143):
+        live = pod(RUNNING | {"lastState": {"terminated": {"exitCode": code}}, "restartCount": 3})
+        assert [(each.reason, each.grace) for each in pod_findings(live, Scene([live], [], [killed]))] == [("LivenessProbeFailed", 0)]
+
+
 def test_earlier_crashes_of_a_ready_container_end_no_wait() -> None:
     for restarts in range(1, 7):
         live = pod(RUNNING | {"ready": True, "lastState": EXITED, "restartCount": restarts})
