@@ -95,7 +95,7 @@ login-test: python ## log in as several people, to a cluster's API server and to
 
 # If a test fails, the environment stays for a look at it.
 .PHONY: observe-test
-observe-test: ## cause every alert, kill the logs' agents and open the pages, on a cluster of its own; takes an hour, not part of make test
+observe-test: ## cause every alert, kill the logs' agents and open the pages, on a cluster of its own; takes 20 minutes, not part of make test
 	@scripts/bootstrap browser
 	@ansible-playbook site.yml -i tests/observe/hosts.yml
 	@pytest --numprocesses=0 tests/observe $(ARGS)

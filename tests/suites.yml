@@ -330,11 +330,11 @@ suites:
   failed-releases:
     command: pytest -q --numprocesses=0 tests/failed_releases && tests/remove failed_releases
     cleanup: tests/remove failed_releases
-    cost: 3000
+    cost: 953 # measured
   backups:
     command: pytest -q --numprocesses=0 tests/backups && tests/remove backups
     cleanup: tests/remove backups
-    cost: 5000
+    cost: 2100
   conformance:
     command: make conformance
     cleanup: make conformance ARGS=--down
@@ -346,11 +346,11 @@ suites:
   interruptions:
     command: make interruption-test
     cleanup: tests/remove interruptions
-    cost: 5400
+    cost: 2400
   observe:
     command: make observe-test
     cleanup: tests/remove observe
-    cost: 5400
+    cost: 800
     fresh: 500 # compiles metrics-server
   stack:
     command: make stack-test
