@@ -361,7 +361,7 @@ suites:
     command: make rollout-test
     runs: [tests/rollouts]
     cleanup: tests/remove rollouts
-    cost: 5400
+    cost: 4407 # measured
 
   # --- other makers' programs; make neighbours-test runs them all on one cluster
   neighbours-vault:
