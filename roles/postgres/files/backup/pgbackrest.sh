@@ -10,8 +10,10 @@ if [ "${PGBACKREST_REPO1_TYPE-}" = s3 ] && [ -z "${PGBACKREST_REPO1_S3_KEY-}" ] 
     host=${agent%":$port"}
     host=${host#[}
     # With a program, nc keeps the connection open in both directions; the agent cancels a request whose client has closed its side.
+    # The descriptor 3 is opened below timeout, whose watcher would keep it open for all 30 seconds.
     # shellcheck disable=SC2016
-    answer=$(REQUEST=$request busybox timeout 30 busybox nc "${host%]}" "$port" -e sh -c 'printf "%s\n" "$REQUEST"; exec busybox cat >&3' 3>&1)
+    answer=$(REQUEST=$request busybox timeout 30 sh -c 'exec busybox nc "$@" 3>&1' nc \
+        "${host%]}" "$port" -e sh -c 'printf "%s\n" "$REQUEST"; exec busybox cat >&3')
     field() { printf '%s\n' "$answer" | busybox sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p"; }
     PGBACKREST_REPO1_S3_KEY=$(field AccessKeyId) PGBACKREST_REPO1_S3_KEY_SECRET=$(field SecretAccessKey) PGBACKREST_REPO1_S3_TOKEN=$(field Token)
     if [ -z "$PGBACKREST_REPO1_S3_KEY" ]; then

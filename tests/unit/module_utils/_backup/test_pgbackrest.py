@@ -169,6 +169,7 @@ def test_a_point_has_exactly_the_rows_of_its_fingerprint_while_writers_go_on(liv
     (script := live.home / "writer.sql").write_text("BEGIN; INSERT INTO events DEFAULT VALUES; SELECT pg_sleep(0.01); COMMIT;")
     writers = [live.spawn("pgbench", "--no-vacuum", "--client=2", "--time=600", f"--file={script}", name) for name in ("shop", "blog")]
     until(lambda: count(live))
+    now(live)  # a backup's time is rounded up, so it would be listed after a point of the same second
     point, prints = mark.mark(live.server.psql, "before", ["shop", "blog"])
     until(lambda: count(live) > prints["shop"]["public.events"].count + 5)
     live.server.flush(120)
@@ -335,7 +336,9 @@ def test_pgbackrest_gets_the_credentials_of_pod_identity(programs: dict[int, Pro
         pod.variables["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = f"http://127.0.0.1:{agent.server_port}/v1/credentials"
         try:
             token.write_text("a.token")
+            started = datetime.now(UTC)
             assert pod.run("pgbackrest", *(f"PGBACKREST_REPO1_S3_{name}" for name in ("KEY", "KEY_SECRET", "TOKEN"))).split() == list(keys.values())
+            assert (datetime.now(UTC) - started).total_seconds() < 30, "it has waited for its time limit"
             token.write_text("expired")
             with pytest.raises(CommandFailed, match=r"gave no credentials: HTTP/1\.0 400"):
                 pod.run("pgbackrest")
