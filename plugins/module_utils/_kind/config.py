@@ -115,6 +115,8 @@ def for_creation(cluster: Cluster) -> dict[str, Any]:
             "apiVersion": "kubeadm.k8s.io/v1beta3",  # as kind writes it before Kubernetes 1.36
             "featureGates": {"PublicKeysECDSA": True},
             "etcd": {"local": {"imageTag": PACKAGED_ETCD}},
+            # Gives pods their node's zone, for the variable ZONE. It is on by default from Kubernetes 1.35.
+            "apiServer": {"extraArgs": {"feature-gates": "PodTopologyLabelsAdmission=true"}},
             # At the usual 20 requests a second, the controllers take five seconds to start. hyperkube has these values built in.
             "controllerManager": {"extraArgs": {"kube-api-qps": "200", "kube-api-burst": "300"}},
         }
