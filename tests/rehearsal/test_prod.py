@@ -38,6 +38,7 @@ pytestmark = pytest.mark.in_order
 SECRET = {"slipway_secrets": [{"name": "api-key", "deliver": {"service": "hello", "namespace": "hello"}}]}
 OUTSIDE = "203.0.113.7"  # of this machine, which is not in the VPC
 STANDBY = "eu-west-1"
+POD, JOB = ("", "v1", "Pod"), ("batch", "v1", "Job")
 MOVED = ("--extra-vars", json.dumps({"aws_region": STANDBY, "eks_zones": [STANDBY + letter for letter in "abc"]}))
 BESIDE = ("--extra-vars", json.dumps({**SECRET, "eks_endpoint_public_cidrs": [f"{OUTSIDE}/32"]}))
 
@@ -223,7 +224,7 @@ def test_the_cluster_grew_until_replicas_were_in_two_zones(prod: Rehearsal) -> N
     cluster = client(prod)
     zones = {node["metadata"]["name"]: node["metadata"]["labels"].get("topology.kubernetes.io/zone") for node in cluster.find(BUILT_IN["", "v1", "Node"])}
     for service in ("hello", "herald"):
-        pods = cluster.find(BUILT_IN["", "v1", "Pod"], "hello", f"app.kubernetes.io/name={service},app.kubernetes.io/component=service")
+        pods = cluster.find(BUILT_IN[POD], "hello", f"app.kubernetes.io/name={service},app.kubernetes.io/component=service")
         assert (len(pods), len({zones[pod["spec"]["nodeName"]] for pod in pods})) == (3, 2)
     assert sum(zone is not None for zone in zones.values()) == 2, "nobody asked for a third zone"
 
@@ -307,15 +308,19 @@ def test_the_audit_names_what_is_not_filled_in(prod: Rehearsal) -> None:
 
 
 def test_a_minor_version_up(prod: Rehearsal) -> None:
+    def identities(kind: tuple[str, str, str], component: str) -> set[str]:
+        return {each["metadata"]["uid"] for each in client(prod).find(BUILT_IN[kind], "hello", f"app.kubernetes.io/component={component}")}
+
+    pods, migrations = identities(POD, "service"), identities(JOB, "migration")
     version = load_yaml(CHECKOUT / "inventories/prod/group_vars/all.yml")["eks_version"]
     major, minor = version.split(".")
-    ran, asked = rehearsed(prod.play, "--extra-vars", f"eks_version={major}.{int(minor) + 1}")
+    _, asked = rehearsed(prod.play, "--extra-vars", f"eks_version={major}.{int(minor) + 1}")
     written = writes([each for each in asked.calls if each.service != "s3"])  # the store gets the new records
     assert written.pop("eks InsightsRefresh slipway-prod") == ["StartInsightsRefresh"], "insights first"
     assert written.pop("eks ClusterVersion slipway-prod") == ["UpdateClusterVersion"]
     assert {operation for operations in written.values() for operation in operations} <= {"UpdateAddon"}
-    changed = {each["name"] for each in ran.tasks if each["status"] == "changed"}
-    assert not [name for name in changed if name.startswith("slipway.platform.release ")], "services stay as they are"
+    assert identities(POD, "service") == pods != set(), "services stay as they are"
+    assert identities(JOB, "migration") - migrations, "this is the first release since the restore, so it migrates"
 
 
 def test_the_standby_region_takes_over_without_a_call_to_the_lost_one(prod: Rehearsal) -> None:
