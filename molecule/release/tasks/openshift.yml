@@ -1,19 +1,18 @@
 ---
-# The published definition of Route, and two policies that treat pods as OpenShift does. No router serves the route: the test admits it instead.
+# With the published definition of Route. The test plays OpenShift's part: it admits the route, and assigns the IDs of the pods.
 - name: Download the definitions of OpenShift's kinds
   slipway.platform.go_program:
     source: "{{ slipway_project_dir }}/molecule/release/files/openshift"
     modules: [github.com/openshift/api]
   register: __module
 
-- name: Prepare a namespace as on OpenShift
+- name: Apply the definition of Route
   slipway.platform.k8s_apply:
     kubeconfig: "{{ kind_result.kubeconfig }}"
     name: openshift
     namespace: openshift
     src:
       - "{{ __module.modules['github.com/openshift/api'] }}/route/v1/zz_generated.crd-manifests/routes.crd.yaml"
-      - "{{ slipway_project_dir }}/molecule/release/files/openshift/pods.yml"
 
 - name: Render the service for OpenShift
   slipway.platform.score_render:
@@ -23,6 +22,13 @@
     images: {echo: "{{ ingress_result.image }}"}
     gateway: {provider: openshift, gateway: {name: default, namespace: openshift-ingress}, https_port: 443}
   register: __openshift
+
+# The security context constraint restricted-v2 assigns IDs of the namespace's range, and refuses others.
+# https://docs.redhat.com/en/documentation/openshift_container_platform/4.21/html/authentication_and_authorization/managing-pod-security-policies
+- name: Check that no pod or container names its own IDs
+  ansible.builtin.assert:
+    that: __openshift.definitions | to_json is not search('"(runAsUser|fsGroup)"')
+    quiet: true
 
 - name: Admit the route as soon as it exists, like a router
   ansible.builtin.command:
@@ -36,11 +42,16 @@
   changed_when: false
   register: __router
 
-- name: Release the service
+# A MutatingAdmissionPolicy would need Kubernetes 1.36.
+- name: Release the service with assigned IDs
   slipway.platform.release:
     namespace: openshift-release
-    definitions: "{{ __openshift.definitions }}"
+    definitions: >-
+      {{ __openshift.definitions | rejectattr('kind', 'eq', 'Deployment')
+         + __openshift.definitions | selectattr('kind', 'eq', 'Deployment') | map('combine', __ids, recursive=true) }}
     secret_files: [{name: registry-pull, type: kubernetes.io/dockerconfigjson, key: .dockerconfigjson, path: "{{ registry_result.pull_secret_file }}"}]
+  vars:
+    __ids: {spec: {template: {spec: {securityContext: {runAsUser: 1000680000, fsGroup: 1000680000}}}}}
 
 - name: Read the route that the router saw
   ansible.builtin.async_status:
