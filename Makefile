@@ -82,7 +82,7 @@ unit: python ## run all unit tests, the slow ones too; they need no cluster
 	@pytest $(ARGS)
 
 .PHONY: playbooks
-playbooks: python ## test teardown and the roles eks and ingress against the simulated AWS, with injected failures; takes seven minutes, not part of make test
+playbooks: python ## test teardown and the roles eks and ingress against the simulated AWS, with injected failures; takes about ten minutes, not part of make test
 	@pytest --numprocesses=auto tests/playbooks $(ARGS)
 
 .PHONY: molecule

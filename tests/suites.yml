@@ -68,7 +68,7 @@ suites:
   ansible-lint:
     command: scripts/lint ansible-lint
     reads: [.ansible-lint, inventories/*.yml, molecule/*.yml, playbooks, roles/*.yml, tests/*.yml]
-    cost: 300
+    cost: 422 # measured
   documentation:
     command: scripts/lint docs links
     reads: ["*.md", docs, plugins/doc_fragments, plugins/filter, plugins/lookup, plugins/modules, roles/*/meta, scripts/site]
@@ -185,7 +185,7 @@ suites:
     cost: 218 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_backup]
-    cost: 300
+    cost: 500
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     reads: ["*.md"]
@@ -223,20 +223,20 @@ suites:
   backup: {scenario: backup, cost: 80}
   charts: {scenario: charts, cost: 80}
   eks: {scenario: eks, cost: 80}
-  image: {scenario: image, cost: 180}
-  ingress: {scenario: ingress, cost: 180}
-  ingress_aws: {scenario: ingress_aws, cost: 180}
+  image: {scenario: image, cost: 111} # measured
+  ingress: {scenario: ingress, cost: 225} # measured
+  ingress_aws: {scenario: ingress_aws, cost: 81} # measured
   mysql: {scenario: mysql, cost: 80}
   observability: {scenario: observability, cost: 200, fresh: 400} # compiles metrics-server
-  postgres: {scenario: postgres, cost: 180}
-  postgres_aws: {scenario: postgres_aws, cost: 180}
+  postgres: {scenario: postgres, cost: 195} # measured
+  postgres_aws: {scenario: postgres_aws, cost: 72} # measured
   redis: {scenario: redis, cost: 80}
-  registry: {scenario: registry, cost: 80}
-  registry_aws: {scenario: registry_aws, cost: 80}
-  release: {scenario: release, cost: 180}
+  registry: {scenario: registry, cost: 34} # measured
+  registry_aws: {scenario: registry_aws, cost: 37} # measured
+  release: {scenario: release, cost: 142} # measured
   s3: {scenario: s3, cost: 80, fresh: 300} # compiles the server
-  secrets: {scenario: secrets, cost: 80}
-  secrets_aws: {scenario: secrets_aws, cost: 180}
+  secrets: {scenario: secrets, cost: 41} # measured
+  secrets_aws: {scenario: secrets_aws, cost: 37} # measured
   kind-packages:
     scenario: kind
     env: {SLIPWAY_NODE_IMAGE: packages}
@@ -261,13 +261,13 @@ suites:
   # --- whole environments
   site:
     scenario: site
-    cost: 650
+    cost: 1143 # measured
   site_rollout:
     scenario: site_rollout
-    cost: 650
+    cost: 321 # measured
   promotion:
     scenario: promotion
-    cost: 800
+    cost: 1118 # measured
   walkthrough:
     command: pytest -q --numprocesses=0 --exitfirst tests/walkthrough
     cleanup: pytest -q --numprocesses=0 tests/walkthrough -k Remove
@@ -279,7 +279,7 @@ suites:
     command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal
     cleanup: scripts/rehearse prod --down
     reads: [inventories/iam]
-    cost: 750
+    cost: 3000
   registries:
     command: python tests/integration/promotion/check.py
     cost: 15 # measured
@@ -288,7 +288,7 @@ suites:
   # --- suites with a make target
   playbooks:
     command: make playbooks
-    cost: 800
+    cost: 1298 # measured
   checkov:
     command: pytest -q --numprocesses=0 tests/checkov
     reads: [examples/*/score.yaml]
