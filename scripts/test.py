@@ -37,7 +37,7 @@ def options() -> argparse.ArgumentParser:
     parser.add_argument("names", nargs="*", type=lambda name: FORMER_NAMES.get(name, name), help="steps and suites to run instead of the tier")
     parser.add_argument("--tier", choices=("quick", "changed", "all"), default="quick", help="each has its make target (default: %(default)s)")
     parser.add_argument("--since", default="", metavar="COMMIT", help="select suites by the changes after this commit")
-    parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, fill this time with steps, changed suites and then others")
+    parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, fill this time with steps and suites, as CI does")
     parser.add_argument("--again", action="store_true", help="also run the suites that have passed with the same files")
     parser.add_argument("--list", action="store_true", help="show the plan and run nothing")
     parser.add_argument("--write-costs", action="store_true", help="write the cost of each suite's last pass to the table, and run nothing")
@@ -63,7 +63,7 @@ def choose(selection: Selection, given: argparse.Namespace) -> tuple[list[Suite]
     selected = selection.selected(found.paths)
     print(f"Selecting by {found.basis}: {len(found.paths)} files select {len(selected)} of {len(table.suites)} suites.")
     if quick and given.within is not None:
-        return [*quick, *table.in_steps(selected), *table.in_turn(selected, changes.turn(CHECKOUT))], []
+        return [*quick, *table.by_priority(selected, changes.turn(CHECKOUT))], []
     return quick + selected, []
 
 
@@ -118,7 +118,7 @@ def main(given: argparse.Namespace) -> int:
         due = [each for suite in due for each in suite.steps or [suite]]  # so that each step is measured
     seconds = math.inf if given.within is None else given.within
     planned = schedule.together(schedule.plan(due, seconds))
-    left_out += [Outcome(suite, left_out=schedule.NO_TIME) for suite in due if suite not in planned]
+    left_out += [Outcome(suite, left_out=schedule.NOT_PLANNED) for suite in due if suite not in planned]
     for suite in planned:
         print(f"{suite.name:20} about {suite.cost + suite.cluster:5} processor s" + (f", and {suite.fresh} more with empty caches" if suite.fresh else ""))
     if given.list:

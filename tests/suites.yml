@@ -276,10 +276,13 @@ suites:
     cost: 300
   rehearsal:
     # These tests are consecutive steps in the same environment, so they stop at the first failure.
-    command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal
-    cleanup: scripts/rehearse prod --down
-    reads: [inventories/iam]
-    cost: 3000
+    command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal -k "not test_a_new_prod"
+    <<: &rehearsal {cleanup: scripts/rehearse prod --down, reads: [inventories/iam]}
+    cost: 2400
+  rehearsal-audit:
+    command: pytest -q --numprocesses=0 tests/rehearsal -k test_a_new_prod
+    <<: *rehearsal
+    cost: 1000
   registries:
     command: python tests/integration/promotion/check.py
     cost: 15 # measured
@@ -358,10 +361,17 @@ suites:
     cost: 900
     fresh: 200 # compiles Jaeger
   rollouts:
-    command: make rollout-test
-    runs: [tests/rollouts]
-    cleanup: tests/remove rollouts
-    cost: 4407 # measured
+    command: make rollout-test ARGS="-k 'not test_versions.py and not test_aws.py'"
+    <<: &rollouts {cleanup: tests/remove rollouts, runs: [tests/rollouts]}
+    cost: 1600
+  rollouts-faults:
+    command: make rollout-test ARGS="-k test_versions.py"
+    <<: *rollouts
+    cost: 1800
+  rollouts-aws:
+    command: pytest -q --numprocesses=0 tests/rollouts/test_aws.py
+    cleanup: scripts/rehearse prod --down
+    cost: 1300
 
   # --- other makers' programs; make neighbours-test runs them all on one cluster
   neighbours-vault:

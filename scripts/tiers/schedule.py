@@ -9,12 +9,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from . import results
+from . import process, results
 from .suites import Suite
 
 BUSY_CORES = 1.5  # of two, while a suite runs; turns processor seconds into seconds on the clock
-RESERVE = 120.0  # seconds to stop a suite and remove its cluster
 CLEANUP_SECONDS = 300.0
+RESERVE = process.GRACE + CLEANUP_SECONDS  # to stop a suite and remove its cluster
+NOT_PLANNED = "the suites before it fill the time, by the costs in the table"
 NO_TIME = "it can't end in the time left"
 NO_BASIS = "the step before it has not passed"
 
@@ -82,7 +83,7 @@ def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:
     fits = True
     for suite in suites:
         left = seconds - duration(suite, planned[-1] if planned else None)
-        fits = suite.quick or (left >= RESERVE and (fits or not suite.after))
+        fits = suite.quick or (left >= RESERVE + suite.leaves and (fits or not suite.after))
         if not fits and not suite.after:
             continue
         seconds = left if fits else seconds
@@ -100,7 +101,7 @@ def run(suites: Sequence[Suite], machine: Machine, seconds: float = math.inf) ->
     deadline = machine.clock() + seconds - RESERVE
 
     def fits(suite: Suite, previous: Suite | None) -> bool:
-        return suite.quick or machine.clock() + duration(suite, previous) <= deadline
+        return suite.quick or machine.clock() + duration(suite, previous) + suite.leaves <= deadline
 
     cluster_stands = passed = False
     for number, suite in enumerate(suites):

@@ -24,7 +24,7 @@ class Suite:
     """A row of the table, whose head explains the fields. ``cluster``: the cost of the cluster if the suite leaves it standing, else 0.
 
     ``quick``: it is never left out for lack of time. ``steps``: its parts, which are suites, too. ``after``: the name of the step that a step builds on.
-    ``of``: the name of a step's row. ``last``: no step follows.
+    ``of``: the name of a step's row. ``last``: no step follows. ``leaves``: the seconds on the clock that must remain after a step.
     """
 
     name: str
@@ -42,6 +42,11 @@ class Suite:
     after: str = ""
     of: str = ""
     last: bool = True
+    leaves: int = 0
+
+    @property
+    def whole_cost(self) -> int:
+        return self.cost + self.fresh + self.cluster
 
     @property
     def row(self) -> str:
@@ -59,15 +64,16 @@ class Table:
     suites: tuple[Suite, ...]
     unseen: Mapping[str, Sequence[str]]
 
-    def in_steps(self, selected: Sequence[Suite]) -> list[Suite]:
-        """Return the suites for a run with a time limit: first all steps, whatever has changed, and then the selected suites without steps."""
-        return [*(step for suite in self.suites for step in suite.steps), *(suite for suite in selected if not suite.steps)]
+    def by_priority(self, selected: Sequence[Suite], turn: int) -> list[Suite]:
+        """Return the suites for a run with a time limit: all steps, the suite whose ``turn`` it is, the selected ones, and the others.
 
-    def in_turn(self, selected: Sequence[Suite], turn: int) -> list[Suite]:
-        """Return the suites that no change has selected, except those of the node image. Each ``turn`` begins with another one."""
-        others = [suite for suite in self.suites if not (suite in selected or suite.steps or suite.only)]
-        first = turn % max(1, len(others))
-        return others[first:] + others[:first]
+        Steps and selected suites would use up the time after most changes, so the long suites would never run without a turn.
+        """
+        rows = [suite for suite in self.suites if not (suite.steps or suite.only)]
+        first, *others = rows[turn % len(rows) :] + rows[: turn % len(rows)]
+        # A suite that waits keeps only one core busy, so it gets a second on the clock for each processor second.
+        steps = [replace(step, leaves=first.whole_cost) for suite in self.suites for step in suite.steps]
+        return [*steps, first, *(suite for suite in selected if suite != first and not suite.steps), *(suite for suite in others if suite not in selected)]
 
 
 def load() -> Table:
@@ -78,7 +84,7 @@ def parse(document: Mapping[str, Any], makefile: str = "") -> Table:
     """Raises ValueError for a row that would select or run something else than its author meant."""
     quick = [replace(_suite(name, row, document, makefile), quick=True) for name, row in document["quick"].items()]
     suites = [_suite(name, row, document, makefile) for name, row in document["suites"].items()]
-    return Table(tuple(quick), tuple(sorted(suites, key=lambda suite: (suite.cost + suite.fresh + suite.cluster, suite.name))), document.get("unseen", {}))
+    return Table(tuple(quick), tuple(sorted(suites, key=lambda suite: (suite.whole_cost, suite.name))), document.get("unseen", {}))
 
 
 def _paths_in(command: str, makefile: str) -> list[str]:

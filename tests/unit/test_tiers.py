@@ -11,6 +11,7 @@ import subprocess
 import time
 from itertools import pairwise
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -208,8 +209,8 @@ def test_the_costs_of_passes_go_into_the_table_without_those_of_the_cluster(tmp_
     table = suites.parse(yaml.safe_load(TABLE))
     record = schedule.Record(tmp_path, {suite.name: "files" for suite in (*table.quick, *table.suites)})
     (walk,) = (suite for suite in table.suites if suite.steps)
-    for outcome in schedule.run([*table.quick, *table.in_steps(table.suites)], schedule.Machine(run, float, lambda: sum(spent))):
-        assert record.has_passed(walk) == (outcome.suite not in (*table.quick, *walk.steps)), "a row passes with its last step"
+    for outcome in schedule.run([*table.quick, *table.by_priority(table.suites, 0)], schedule.Machine(run, float, lambda: sum(spent))):
+        assert record.has_passed(walk) == (outcome.suite.name not in names([*table.quick, *walk.steps])), "a row passes with its last step"
         record.keep(outcome)
     record.keep(schedule.Outcome(walk.steps[0], failed=["later"]))
     text, told = costs.written(TABLE, record.costs() | {"gone": 1})
@@ -252,7 +253,10 @@ def test_a_run_keeps_its_limit_and_reports_every_suite_truly():
         outcomes = machine.outcomes(planned, 2700)
         assert (machine.now <= 2700, machine.cluster) == (True, None)
         assert [outcome.suite for outcome in outcomes] == planned
-        assert list(machine.statuses) == names([*table.quick, *table.suites])[: len(machine.statuses)]
+        assert list(machine.statuses) == [name for name in names([*table.quick, *table.suites]) if name in machine.statuses]
+        for number, suite in enumerate(planned):
+            ends = sum(each.seconds for each in outcomes[:number]) + schedule.duration(suite, None)
+            assert suite.name in machine.statuses or ends > 2700 - schedule.RESERVE
         for outcome in outcomes:
             status = machine.statuses.get(outcome.suite.name, "not started")
             expected = "passed" if status == 0 else "failed" if status == 1 or outcome.suite.quick else "left_out"
@@ -276,7 +280,7 @@ def test_steps_run_in_order_on_one_cluster_and_the_other_suites_get_the_rest():
         parts = {name: chance.choice([100, 400, 1500]) for name in "abcde"}
         given["suites"]["walk"] = {"command": "make walk", "cleanup": "leave", "env": {"OF": "walk"}, "cost": 90, "steps": parts, "always": "b"}
         table = suites.parse(given)
-        planned = schedule.plan([*table.quick, *table.in_steps(selection(given).selected(chance.sample(FILES, 3)))], seconds)
+        planned = schedule.plan([*table.quick, *table.by_priority(selection(given).selected(chance.sample(FILES, 3)), chance.getrandbits(160))], seconds)
         steps = [name for name in names(planned) if name.startswith("walk")]
         assert names(planned)[1 : len(steps) + 1] == [f"walk-{name}" for name in parts]
         outcomes = {outcome.suite.name: outcome for outcome in machine.outcomes(planned, seconds)}
@@ -292,19 +296,29 @@ def test_steps_run_in_order_on_one_cluster_and_the_other_suites_get_the_rest():
     assert seen >= {(schedule.NO_BASIS, True), (schedule.NO_TIME, True)}
 
 
-def test_each_suite_that_fits_gets_its_turn_after_the_selected_ones():
+def test_one_suite_in_turn_comes_before_the_selected_ones_and_the_others():
     for chance in map(random.Random, SEEDS):
         given = document(chance)
         given["suites"]["node"] = {"command": "run node", "only": ["image"], "cost": 1}
         table = suites.parse(given)
-        selected = chance.sample([suite for suite in table.suites if not suite.only], 1)
-        others = [suite for suite in table.suites if suite.name not in ("node", *names(selected))]
-        turns = [table.in_turn(selected, turn) for turn in range(2**159, 2**159 + len(table.suites))]
-        assert all(sorted(names(each)) == sorted(names(others)) for each in turns)
-        fitting = {suite.name for suite in others if schedule.duration(suite, None) <= 500}
-        plans = [names(schedule.plan(each, schedule.RESERVE + 500)) for each in turns]
-        assert {plan[0] for plan in plans if plan} == fitting
-        assert all(plans) or not fitting, "a suite that is too long has kept the next ones out"
+        selected, rows = chance.sample(table.suites, 2), given["suites"].keys() - {"node"}
+        turns = [table.by_priority(selected, turn) for turn in range(2**159, 2**159 + len(rows))]
+        assert {each[0].name for each in turns} == rows
+        for first, *rest in turns:
+            assert sorted(names([first, *rest])) == sorted(rows | set(names(selected)))
+            assert rest[: 2 - (first in selected)] == [each for each in selected if each != first]
+            fitting = [each for each in (first, *rest) if schedule.duration(each, None) <= 500]
+            assert schedule.plan([first, *rest], schedule.RESERVE + 500)[:1] == fitting[:1], "a suite that is too long has kept the next ones out"
+
+
+def test_ci_has_time_for_each_suite_of_the_table_although_a_change_selects_all():
+    table, ran = suites.load(), set()
+    seconds = 60 * int(re.search(r"minutes=(\d+)", (suites.CHECKOUT / ".ci/run").read_text())[1]) - 120  # for the installation
+    as_estimated = SimpleNamespace(uniform=lambda low, high: 1, choice=min)
+    for turn in range(len(table.suites)):
+        planned = schedule.together(schedule.plan([*table.quick, *table.by_priority(table.suites, turn)], seconds))
+        ran |= {each.suite.row for each in Machine(as_estimated).outcomes(planned, seconds) if each.passed and each.suite.last}
+    assert [suite.name for suite in table.suites if suite.name not in ran and not suite.only] == [], "split these rows"
 
 
 def test_each_kind_of_cluster_is_created_once():
