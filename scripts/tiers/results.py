@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 
 COLOURS = re.compile(r"\x1b\[[0-9;]*m")
 # Lines with the reason of a failure, as pytest writes them.
@@ -15,6 +16,7 @@ TASK_OUTPUT = re.compile(r"^    (stderr|stdout|msg): ?(.*\n(?:     .*\n)*)", re.
 REASONS, REASON_LENGTH, TASK_LINES = 12, 300, 4
 PYTEST_TOTALS = re.compile(r"^(?:=+ )?(?:\d+ \w+, )*(\d+) passed\b.* in \d+\.\d+s", re.MULTILINE)
 PYTEST_FAILURE = re.compile(r"^(?:FAILED|ERROR) (\S+\.py\b.*?)(?: - .*)?$", re.MULTILINE)
+PYTEST_SKIP = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)", re.MULTILINE)
 LINT_TOTALS = re.compile(r"^lint: (\d+) checks passed$", re.MULTILINE)
 LINT_FAILURES = re.compile(r"^lint: failed: (.+)$", re.MULTILINE)
 
@@ -23,9 +25,17 @@ def count(output: str, status: int) -> tuple[int, list[str]]:
     """Return the number of passed tests and the names of the failed ones. A command other than pytest and scripts/lint counts as a single test."""
     passed = sum(map(int, [*PYTEST_TOTALS.findall(output), *LINT_TOTALS.findall(output)]))
     if status == 0:
-        return passed or 1, []
+        return passed or int(not skips(output)), []
     failed = [*PYTEST_FAILURE.findall(output), *" ".join(LINT_FAILURES.findall(output)).split()]
     return passed, failed or [f"ended with status {status}"]
+
+
+def skips(output: str) -> list[str]:
+    """Return a line for each reason for which pytest skipped tests."""
+    counts: Counter[str] = Counter()
+    for number, reason in PYTEST_SKIP.findall(output):
+        counts[reason] += int(number)
+    return [f"{number} skipped: {reason}" for reason, number in counts.items()]
 
 
 def reasons(output: str) -> list[str]:

@@ -31,7 +31,10 @@ class Machine:
 
 @dataclass(frozen=True)
 class Outcome:
-    """``left_out``: the reason why a suite has no result. ``costs``: what a pass has measured, by the names of rows and steps."""
+    """``reasons``: why tests failed, or else why some were skipped. ``left_out``: why a suite has no result.
+
+    ``costs``: what a pass has measured, by the names of rows and steps.
+    """
 
     suite: Suite
     passed: int = 0
@@ -138,7 +141,9 @@ def _outcome(suite: Suite, status: int | None, output: str) -> Outcome:
         return Outcome(suite, failed=[stopped]) if suite.quick else Outcome(suite, left_out=stopped)
     output = results.COLOURS.sub("", output)
     passed, failed = results.count(output, status)
-    return Outcome(suite, passed, failed, results.reasons(output) if failed else [])
+    if not passed and not failed:
+        return Outcome(suite, left_out="; ".join(results.skips(output)))
+    return Outcome(suite, passed, failed, results.reasons(output) if failed else results.skips(output))
 
 
 def _clean_up(outcome: Outcome, machine: Machine) -> Outcome:

@@ -8,6 +8,7 @@ import os
 import random
 import re
 import subprocess
+import sys
 import time
 from itertools import pairwise
 from pathlib import Path
@@ -418,6 +419,18 @@ ERROR tests/c.py - ImportError
 )
 def test_results_are_counted_and_no_failure_is_lost(output, status, expected):
     assert results.count(output, status) == expected
+
+
+@pytest.mark.parametrize("passing", [0, 1])
+def test_skipped_tests_are_named_and_are_no_pass(tmp_path, passing):
+    bodies = ["pytest.skip('no: image')"] * 2 + ["pass"] * passing
+    (tmp_path / "test_a.py").write_text("import pytest\n" + "".join(f"def test_{number}(): {body}\n" for number, body in enumerate(bodies)))
+    suite, record = suites.Suite("a", f"{sys.executable} -m pytest -q -ra", 1), schedule.Record(tmp_path, {"a": "files"})
+    machine = schedule.Machine(lambda suite, command, seconds: process.run(command, tmp_path, {}, tmp_path / "log", 60), float, float)
+    (outcome,) = schedule.run([suite], machine)
+    record.keep(outcome)
+    assert (outcome.passed, record.has_passed(suite), len(record.costs())) == (passing,) * 3
+    assert (outcome.reasons if passing else [outcome.left_out]) == ["2 skipped: no: image"]
 
 
 FAILED_TASK = """
