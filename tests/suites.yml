@@ -76,7 +76,7 @@ suites:
   go-vet:
     command: scripts/lint go-vet
     reads: ["*.go", "*/go.mod"]
-    cost: 10
+    cost: 11 # measured
     fresh: 80
   sanity:
     command: make sanity
@@ -206,7 +206,7 @@ suites:
     fresh: 250
   go-agents:
     command: pytest -q --numprocesses=0 tests/unit/roles/test_go_programs.py -k "agents or kubestate"
-    cost: 30
+    cost: 11 # measured
     fresh: 30
   unit-go:
     slow: [tests/unit/roles/test_go_*.py]
@@ -282,7 +282,7 @@ suites:
   rehearsal-audit:
     command: pytest -q --numprocesses=0 tests/rehearsal -k test_a_new_prod
     <<: *rehearsal
-    cost: 1000
+    cost: 1150 # measured
   registries:
     command: python tests/integration/promotion/check.py
     cost: 15 # measured
@@ -299,7 +299,7 @@ suites:
     fresh: 40
   pages:
     command: make page-test
-    cost: 450
+    cost: 173 # measured
     fresh: 100
   login:
     command: make login-test
@@ -309,7 +309,7 @@ suites:
   pipeline:
     command: make pipeline-test
     runs: [examples/project]
-    cost: 2400
+    cost: 1011 # measured
     fresh: 100
   path:
     command: make path-test
@@ -377,7 +377,7 @@ suites:
   neighbours-vault:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_vault.py
     <<: &neighbours {cleanup: tests/remove neighbours, cluster: 200}
-    cost: 600
+    cost: 126 # measured
   neighbours-flux:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py
     <<: *neighbours
@@ -405,4 +405,4 @@ suites:
   neighbours-gateway:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_gateway.py
     <<: *neighbours
-    cost: 700
+    cost: 274 # measured
