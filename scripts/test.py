@@ -47,11 +47,8 @@ def options() -> argparse.ArgumentParser:
 def choose(selection: Selection, given: argparse.Namespace) -> tuple[list[Suite], list[Outcome]]:
     """Return the suites to run, and those that the tier all leaves out."""
     table = selection.table
-    known = {suite.name: suite for suite in (*table.quick, *table.suites)}
-    if unknown := set(given.names) - known.keys():
-        raise ValueError(f"there is no suite {', '.join(sorted(unknown))}; there are: {', '.join(sorted(known))}")
     if given.names:
-        return [suite for name, suite in known.items() if name in given.names], []
+        return table.named(given.names), []
     quick = list(table.quick) if given.tier == "quick" else []
     if quick and given.within is None and not given.since:
         return quick, []
@@ -59,7 +56,8 @@ def choose(selection: Selection, given: argparse.Namespace) -> tuple[list[Suite]
     if given.tier == "all":
         spared = selection.spared(found.paths)
         reason = f"it only runs after a change of the node image, and there is none in {found.basis}; to run it: make test ARGS="
-        return [suite for suite in known.values() if suite not in spared], [Outcome(suite, left_out=reason + suite.name) for suite in spared]
+        due = [suite for suite in (*table.quick, *table.suites) if suite not in spared]
+        return due, [Outcome(suite, left_out=reason + suite.name) for suite in spared]
     selected = selection.selected(found.paths)
     print(f"Selecting by {found.basis}: {len(found.paths)} files select {len(selected)} of {len(table.suites)} suites.")
     if quick and given.within is not None:

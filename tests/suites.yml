@@ -274,7 +274,7 @@ suites:
     runs: [examples/tally, slipway] # the page's commands
     reads: [docs/walkthrough.md]
     cost: 300
-  rehearsal:
+  rehearsal-prod:
     # These tests are consecutive steps in the same environment, so they stop at the first failure.
     command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal -k "not test_a_new_prod"
     <<: &rehearsal {cleanup: scripts/rehearse prod --down, reads: [inventories/iam]}
@@ -360,7 +360,7 @@ suites:
     cleanup: tests/remove existing_stack
     cost: 900
     fresh: 200 # compiles Jaeger
-  rollouts:
+  rollouts-commands:
     command: make rollout-test ARGS="-k 'not test_versions.py and not test_aws.py'"
     <<: &rollouts {cleanup: tests/remove rollouts, runs: [tests/rollouts]}
     cost: 1600

@@ -74,7 +74,7 @@ class Record:
 
 def duration(suite: Suite, previous: Suite | None) -> float:
     """Estimate the seconds on the clock, with empty caches."""
-    return (suite.cost + suite.fresh + (0 if suite.shares_cluster(previous) else suite.cluster)) / BUSY_CORES
+    return (suite.whole_cost - suite.cluster * suite.shares_cluster(previous)) / BUSY_CORES
 
 
 def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:

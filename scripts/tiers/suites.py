@@ -64,6 +64,14 @@ class Table:
     suites: tuple[Suite, ...]
     unseen: Mapping[str, Sequence[str]]
 
+    def named(self, names: Sequence[str]) -> list[Suite]:
+        """Return the rows with these names. A name without a row stands for its parts: ``rollouts`` for ``rollouts-aws`` and the others."""
+        rows = {suite.name: suite for suite in (*self.quick, *self.suites)}
+        meant = {name: [name] if name in rows else [row for row in rows if row.startswith(f"{name}-")] for name in names}
+        if unknown := [name for name, found in meant.items() if not found]:
+            raise ValueError(f"there is no suite {', '.join(unknown)}; there are: {', '.join(sorted(rows))}")
+        return [suite for row, suite in rows.items() if any(row in found for found in meant.values())]
+
     def by_priority(self, selected: Sequence[Suite], turn: int) -> list[Suite]:
         """Return the suites for a run with a time limit: all steps, the suite whose ``turn`` it is, the selected ones, and the others.
 

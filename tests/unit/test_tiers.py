@@ -77,6 +77,15 @@ def test_a_mistyped_row_is_refused(row):
         suites.parse(document(random.Random(0)) | {"suites": {"odd": row}})
 
 
+def test_a_name_selects_its_row_or_else_all_its_parts():
+    table = suites.load()
+    assert names(table.named(["unit", "postgres", "unit"])) == ["unit", "postgres"]
+    assert sorted(names(table.named(["rehearsal", "rehearsal-audit"]))) == ["rehearsal-audit", "rehearsal-prod"]
+    assert sorted(names(table.named(["rollouts"]))) == ["rollouts-aws", "rollouts-commands", "rollouts-faults"]
+    with pytest.raises(ValueError, match="there is no suite roll; there are: amqp"):
+        table.named(["unit", "roll"])
+
+
 def git(folder, *arguments, hour=0):
     who = {f"GIT_{role}_{key}": value for role in ("AUTHOR", "COMMITTER") for key, value in (("NAME", "test"), ("EMAIL", "test@example.org"))}
     environ = os.environ | who | {"GIT_COMMITTER_DATE": f"{1_700_000_000 + hour * 3600} +0000", "GIT_CONFIG_GLOBAL": os.devnull}
