@@ -44,6 +44,7 @@ class Volumes:
         self._simulator, self._adopted, self._folder, self._report = simulator, adopted, folder, report
         self._connection = Connection()
         self._definitions = definitions
+        self._defined: Cluster | None = None  # a failover brings a new cluster, which needs the definitions again
         self._told: set[str] = set()  # UIDs of the claims that got an event about their refusal
 
     @contextmanager
@@ -59,9 +60,9 @@ class Volumes:
         if held is None:
             return
         cluster = self._connection.to(self._adopted.kubeconfig)
-        if self._definitions:
+        if self._definitions and cluster is not self._defined:
             snapshots.define(cluster, self._definitions)
-            self._definitions = None
+            self._defined = cluster
         classes = {each["metadata"]["name"]: each for each in cluster.find(CLASS) if each["provisioner"] in (*EBS, EFS)}
         if not classes:
             return

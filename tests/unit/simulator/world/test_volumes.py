@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -11,6 +12,7 @@ from typing import Any
 import pytest
 from support.adopted import Rehearsed, rehearsed
 
+from simulator.world.snapshots import DEFINITION
 from simulator.world.volumes import EBS, EFS, ON_NODES, Volumes
 
 CHOSEN = {"volume.kubernetes.io/selected-node": "one"}
@@ -90,6 +92,20 @@ def test_a_released_volume_goes_with_its_data(scene: Scene) -> None:
     scene.world.api.objects[f"/api/v1/persistentvolumes/{volume['metadata']['name']}"]["status"] = {"phase": "Released"}
     assert scene.look() == {}
     assert list(scene.folder.iterdir()) == []
+
+
+def test_each_new_cluster_gets_the_kinds_of_snapshots(scene: Scene, tmp_path: Path) -> None:
+    name, world = "samples.example.org", scene.world
+    version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}
+    spec = {"group": "example.org", "scope": "Cluster", "names": {"kind": "Sample", "plural": "samples"}, "versions": [version]}
+    definition = {"apiVersion": DEFINITION.api_version, "kind": DEFINITION.kind, "metadata": {"name": name}, "spec": spec}
+    (tmp_path / "snapshot.storage.k8s.io_samples.yaml").write_text(json.dumps(definition))
+    volumes = Volumes(world.aws.simulator, world.adopted, scene.folder, tmp_path, world.report)
+    for _ in range(2):
+        volumes.look()
+        assert DEFINITION.path(name=name) in world.api.objects
+        del world.api.objects[DEFINITION.path(name=name)]
+        world.adopted.kubeconfig.touch()  # as when the standby region's cluster replaces the lost one
 
 
 def test_a_volume_begins_with_the_files_of_its_snapshot(scene: Scene) -> None:
