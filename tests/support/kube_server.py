@@ -240,7 +240,7 @@ class Server:
 
     def _start(self, port: int) -> None:
         now = datetime.now(UTC)
-        root = pki.authority(begins=now - pki.DAY, ends=now + 30 * pki.DAY)
+        root = pki.authority(begins=now - pki.DAY, ends=now + 30 * pki.DAY, extensions=[(pki.SIGNS_CERTIFICATES, True)])
         own = pki.issue("api", root, names=["127.0.0.1"], begins=now - pki.DAY, ends=now + 30 * pki.DAY)
         (self._folder / "tls.crt").write_bytes(own.pem)
         (self._folder / "tls.key").write_bytes(own.key_pem)
@@ -258,7 +258,9 @@ class Server:
         self._keeper = subprocess.Popen(
             ["bash", "-c", script], cwd=self._folder, env=settings, stdin=subprocess.PIPE, stdout=self._log, stderr=self._log, start_new_session=True
         )
-        self._api = http.client.HTTPSConnection("127.0.0.1", port, timeout=_PATIENCE, context=ssl.create_default_context(cadata=root.pem.decode()))
+        context = ssl.create_default_context(cadata=root.pem.decode())
+        context.verify_flags |= ssl.VERIFY_X509_STRICT  # the default since Python 3.13
+        self._api = http.client.HTTPSConnection("127.0.0.1", port, timeout=_PATIENCE, context=context)
         self._etcd = _EtcdConnection(Path(f"/proc/{self._keeper.pid}/cwd/etcd:1"))  # the path of a socket must be short
         self._used = time.monotonic()
         atexit.register(self._stop)

@@ -20,6 +20,8 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 NOW = datetime(2026, 6, 15, 12, 0, 0, tzinfo=UTC)
 DAY = timedelta(days=1)
+SIGNS_CERTIFICATES = x509.KeyUsage(False, False, False, False, False, key_cert_sign=True, crl_sign=False, encipher_only=False, decipher_only=False)
+"""Strict clients trust no CA without this extension."""
 
 
 @dataclass(frozen=True)
