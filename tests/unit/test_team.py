@@ -23,6 +23,7 @@ NOBODY = 65534
 WITHOUT_ROOT = (
     *("unshare", "--mount", "sh", "-c", 'mount -t tmpfs none /proc && exec "$@"', "sh"),
     *("setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", "--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"),
+    "--securebits=+no_setuid_fixup",  # otherwise access(2) ignores that right, and Ansible finds no ansible.cfg below /root
 )
 WITHOUT_LINUX = """
 import ctypes, os
