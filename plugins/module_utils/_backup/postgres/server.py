@@ -24,6 +24,15 @@ SECONDS = 24 * 3600
 """Time limit of each step whose time grows with the data."""
 _REFUSED = 66
 """The exit status of start.sh for an empty volume whose data is in the store."""
+# PostgreSQL notes an archived segment a moment after the store has it. Until then, the range of restores would end at an earlier heartbeat.
+_AWAIT_ARCHIVER = """\
+DO $$ DECLARE newest text := (SELECT max(segment) FROM slipway.waiting); BEGIN
+    FOR attempt IN 1..100 LOOP
+        EXIT WHEN NOT EXISTS (SELECT FROM slipway.waiting WHERE segment = newest);
+        PERFORM pg_sleep(0.05);
+    END LOOP;
+END $$;
+"""
 
 
 def history(pod: Object | None) -> str:
@@ -66,6 +75,7 @@ class Server:
         except CommandFailed as error:
             where = f"kubectl logs --namespace={self.psql.pod.namespace} {POD} --container=postgres"
             raise CommandFailed(f"PostgreSQL's log does not reach the store; for the cause, see also: {where}\n{error.message}", **error.facts) from None
+        self.psql(_AWAIT_ARCHIVER)
 
     def archived(self, found: Catalog) -> datetime | None:
         """Return the time of the newest heartbeat, if the store has it."""

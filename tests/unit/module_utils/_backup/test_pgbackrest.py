@@ -151,6 +151,13 @@ def test_a_quiet_server_reaches_the_end_of_its_range_and_its_copy_never_archives
     assert set(live.store.rglob("*")) == files
 
 
+def test_the_server_knows_of_each_flush_as_soon_as_it_has_ended(live: Machine) -> None:
+    for _ in range(10):
+        moment = datetime.now(UTC)
+        live.server.flush(120)
+        assert figure(live, "archived_timestamp_seconds") > moment.timestamp()
+
+
 def test_a_stray_timeline_captures_no_restore_after_the_next_backup(live: Machine) -> None:
     (stray := live.other()).recover(live.server.read().plan(None), "install")
     write(stray.start(), 1)
