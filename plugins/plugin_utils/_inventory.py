@@ -108,7 +108,7 @@ class _Reader:
             return [self._known(item, key, name) for item in value]
         if _shown.is_confidential(key) or not _shown.is_plain(self.variables, value, (name,)):
             return UNKNOWN
-        if not _uses(value):
+        if not (isinstance(value, str) and _EXPRESSION.search(value)):
             return value
         try:
             result = self.templar.template(value)
