@@ -81,13 +81,13 @@ suites:
   sanity:
     command: make sanity
     reads: [galaxy.yml, meta, plugins, scripts/sanity]
-    cost: 400
+    cost: 82 # measured
     fresh: 100
 
   # --- slow unit tests
   unit-aws-cluster:
     slow: [tests/unit/module_utils/_aws/eks, tests/unit/module_utils/_aws/vpc]
-    cost: 180
+    cost: 124 # measured
   unit-aws:
     slow:
       - tests/unit/module_utils/_aws/acm
@@ -106,10 +106,10 @@ suites:
       - tests/unit/module_utils/_aws/sns
       - tests/unit/module_utils/_aws/sweep
       - tests/unit/module_utils/_aws/test_*.py
-    cost: 180
+    cost: 93 # measured
   unit-simulator:
     slow: [tests/unit/simulator]
-    cost: 200
+    cost: 208 # measured
   unit-certificates:
     slow:
       - benchmarks/certificates
@@ -118,7 +118,7 @@ suites:
       - tests/unit/module_utils/_local_ca
       - tests/unit/module_utils/_x509
       - tests/unit/test_certificates_*.py
-    cost: 100
+    cost: 112 # measured
   unit-promotion:
     slow:
       - benchmarks/promotion
@@ -132,7 +132,7 @@ suites:
       - tests/unit/module_utils/_sign
       - tests/unit/module_utils/_versions
       - tests/unit/test_promotion_between_accounts.py
-    cost: 405 # measured
+    cost: 447 # measured
   unit-release:
     slow:
       - benchmarks/load
@@ -160,7 +160,7 @@ suites:
       - tests/unit/roles/test_registry.py
       - tests/unit/roles/test_secrets.py
       - tests/unit/roles/test_templates.py
-    cost: 709 # measured
+    cost: 628 # measured
   unit-core:
     slow:
       - tests/unit/callback
@@ -182,7 +182,7 @@ suites:
       - tests/unit/conformance
       - tests/unit/modules
       - tests/unit/plugin_utils
-    cost: 218 # measured
+    cost: 215 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_backup]
     cost: 500
@@ -192,7 +192,7 @@ suites:
     cost: 700
   unit-audit:
     slow: [tests/unit/module_utils/_audit]
-    cost: 100
+    cost: 106 # measured
   unit-observability:
     slow:
       - tests/unit/module_utils/_costs
@@ -215,22 +215,22 @@ suites:
   ansible-releases:
     command: pytest -q --numprocesses=0 tests/ansible_releases
     reads: [meta/runtime.yml, tests/ansible_releases]
-    cost: 350 # measured
+    cost: 177 # measured
     fresh: 40
 
   # --- roles, with their deep checks
   amqp: {scenario: amqp, cost: 180}
   backup: {scenario: backup, cost: 80}
-  charts: {scenario: charts, cost: 80}
-  eks: {scenario: eks, cost: 80}
+  charts: {scenario: charts, cost: 28} # measured
+  eks: {scenario: eks, cost: 44} # measured
   image: {scenario: image, cost: 111} # measured
   ingress: {scenario: ingress, cost: 225} # measured
   ingress_aws: {scenario: ingress_aws, cost: 81} # measured
-  mysql: {scenario: mysql, cost: 80}
+  mysql: {scenario: mysql, cost: 42} # measured
   observability: {scenario: observability, cost: 200, fresh: 400} # compiles metrics-server
   postgres: {scenario: postgres, cost: 195} # measured
   postgres_aws: {scenario: postgres_aws, cost: 72} # measured
-  redis: {scenario: redis, cost: 80}
+  redis: {scenario: redis, cost: 24} # measured
   registry: {scenario: registry, cost: 34} # measured
   registry_aws: {scenario: registry_aws, cost: 37} # measured
   release: {scenario: release, cost: 142} # measured
@@ -256,7 +256,7 @@ suites:
   kind-pulled:
     command: pytest -q --numprocesses=0 --exitfirst tests/pulled_image
     cleanup: ansible-playbook -i localhost, -c local tests/pulled_image/cluster.yml -e kind_state=absent
-    cost: 150
+    cost: 62 # measured
 
   # --- whole environments
   site:
@@ -278,7 +278,7 @@ suites:
     # These tests are consecutive steps in the same environment, so they stop at the first failure.
     command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal -k "not test_a_new_prod"
     <<: &rehearsal {cleanup: scripts/rehearse prod --down, reads: [inventories/iam]}
-    cost: 2400
+    cost: 1262 # measured
   rehearsal-audit:
     command: pytest -q --numprocesses=0 tests/rehearsal -k test_a_new_prod
     <<: *rehearsal
@@ -337,7 +337,7 @@ suites:
   backups:
     command: pytest -q --numprocesses=0 tests/backups && tests/remove backups
     cleanup: tests/remove backups
-    cost: 2100
+    cost: 1722 # measured
   conformance:
     command: make conformance
     cleanup: make conformance ARGS=--down
