@@ -185,11 +185,11 @@ suites:
     cost: 215 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_backup]
-    cost: 500
+    cost: 316 # measured
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     reads: ["*.md"]
-    cost: 700
+    cost: 480 # measured
   unit-audit:
     slow: [tests/unit/module_utils/_audit]
     cost: 106 # measured
@@ -349,7 +349,7 @@ suites:
   interruptions:
     command: make interruption-test
     cleanup: tests/remove interruptions
-    cost: 2400
+    cost: 1530 # measured
   observe:
     command: make observe-test
     cleanup: tests/remove observe
