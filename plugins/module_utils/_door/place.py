@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl imp
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._team.change import Change
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._verbs import FLAGS, flags
 
 OWN_KUBECONFIG = "SLIPWAY_KUBECONFIG"
@@ -50,12 +50,13 @@ def named_services(project: Path, known: Mapping[str, Path], environment: str) -
 
 @dataclass
 class Place:
-    """``confirm``: the answer from the command line."""
+    """``confirm``: the answer from the command line. ``progress``: a task gives its own, since it must not write to standard error."""
 
     project: Path
     ansible: str
     inventory: Path
     confirm: str | None
+    progress: Progress = say
 
     def playbook(self, name: str, variables: Mapping[str, str]) -> list[str]:
         """Return the command for a playbook, to be run in the project. Ansible would evaluate the variables as templates, unless they are marked."""
@@ -67,7 +68,7 @@ class Place:
         path, inventory = self.project / ".slipway" / self.inventory.name / "door.json", self.project / self.inventory
         if found := note.read(path, inventory):
             return found
-        say(f"reading the inventory {self.inventory}, once after each change")
+        self.progress(f"reading the inventory {self.inventory}, once after each change")
         argv = self.playbook("access", {"door": str(path)})
         done = subprocess.run(argv, cwd=self.project, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         if found := note.read(path, inventory):
@@ -92,7 +93,7 @@ class Place:
 
     @cached_property
     def kubectl(self) -> Kubectl:
-        return Kubectl.find(self.kubeconfig, self.note.home["services_namespace"], say)
+        return Kubectl.find(self.kubeconfig, self.note.home["services_namespace"], self.progress)
 
     def result(self, role: str, fresh: bool = True) -> dict[str, Any]:
         """Return the last result of a role, or {} if it never ran. Without ``fresh``, this machine's copy will do, which is a second faster."""

@@ -22,7 +22,7 @@ def reach(name: str, project_dir: Path, target: Site, roles: Collection[str]) ->
     if name not in known:
         raise InvalidInput(f"{project_dir / 'inventories'} has no environment {name!r}; {did_you_mean(name, known)}")
     os.environ.pop(OWN_KUBECONFIG, None)  # it leads to the target
-    place = Place(project_dir, os.path.abspath(sys.argv[0]), known[name], None)  # noqa: PTH100 - a link into a Python environment must stay one
+    place = Place(project_dir, os.path.abspath(sys.argv[0]), known[name], None, target.progress)  # noqa: PTH100 - a link into a Python environment must stay one
     home = place.note.home
     if home["environment"] == target.environment:
         raise InvalidInput(f"the inventory {known[name]} describes {target.environment}, too: an environment can't be its own source")
