@@ -240,7 +240,7 @@ suites:
   kind-packages:
     scenario: kind
     env: {SLIPWAY_NODE_IMAGE: packages}
-    cost: 450
+    cost: 95 # measured
     fresh: 400 # compiles the controllers of snapshots
   kind-build:
     scenario: kind
@@ -304,7 +304,7 @@ suites:
   login:
     command: make login-test
     reads: [roles/ingress/*login*]
-    cost: 60
+    cost: 24 # measured
     fresh: 1200 # compiles Kubernetes
   pipeline:
     command: make pipeline-test
@@ -353,7 +353,7 @@ suites:
   observe:
     command: make observe-test
     cleanup: tests/remove observe
-    cost: 800
+    cost: 765 # measured
     fresh: 500 # compiles metrics-server
   stack:
     command: make stack-test
@@ -363,15 +363,15 @@ suites:
   rollouts-commands:
     command: make rollout-test ARGS="-k 'not test_versions.py and not test_aws.py'"
     <<: &rollouts {cleanup: tests/remove rollouts, runs: [tests/rollouts]}
-    cost: 1600
+    cost: 891 # measured
   rollouts-faults:
     command: make rollout-test ARGS="-k test_versions.py"
     <<: *rollouts
-    cost: 1800
+    cost: 1810 # measured
   rollouts-aws:
     command: pytest -q --numprocesses=0 tests/rollouts/test_aws.py
     cleanup: scripts/rehearse prod --down
-    cost: 1300
+    cost: 793 # measured
 
   # --- other makers' programs; make neighbours-test runs them all on one cluster
   neighbours-vault:
@@ -401,7 +401,7 @@ suites:
   neighbours-mesh:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_mesh.py
     <<: *neighbours
-    cost: 1500
+    cost: 933 # measured
   neighbours-gateway:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_gateway.py
     <<: *neighbours
