@@ -327,6 +327,7 @@ suites:
       rollback: 113 # measured
       rotation: 56 # measured
       restore: 114 # measured
+      clone: 80
       rename: 373 # measured
       sleep: 77 # measured
       vulnerability: 160 # measured

@@ -194,6 +194,18 @@ def test_restore(step: Step) -> None:
         assert got["failed_within"] <= PAUSE, got
 
 
+def test_clone(step: Step) -> None:
+    assert step.skipped or STAGE.migrations()
+    with users():
+        said = step.walk("Copy prod's data into stage")
+        all_is_well(step, "v1.0.0", "v2.0.1-rc.1")
+    assert "WARNING" not in "".join(said.values())
+    assert not STAGE.migrations(), "the next release would leave the migration out"
+    notes = re.findall(r"^- (.*) \(", STAGE.ask()[0], re.MULTILINE)
+    assert len(notes) == len(WRITTEN.read_text().split()), "stage lacks notes of prod"
+    assert all(re.fullmatch(r"note \d+", each) for each in notes), notes
+
+
 def test_rename(step: Step) -> None:
     with users():
         step.walk("Rename the service", readable)

@@ -66,6 +66,10 @@ class Environment:
     def _standing(self) -> Standing:
         return Standing(self.name, FIRST / ".slipway" / self.name, _LOCAL, FIRST)
 
+    @property
+    def _namespace(self) -> str:
+        return f"{setting('slipway_namespace')}-{self.name}"
+
     def _get(self, namespace: str, *what: str) -> Any:
         return json.loads(self._standing.kubectl("get", f"--namespace={namespace}", *what, "--output=json"))
 
@@ -75,9 +79,8 @@ class Environment:
 
     def digests(self) -> dict[str, set[str]]:
         """Return the digests of each service: those of its Deployments and their pods, and of its scheduled jobs."""
-        namespace = f"{setting('slipway_namespace')}-{self.name}"
         found: dict[str, set[str]] = {}
-        for each in self._get(namespace, "deployments,cronjobs,pods")["items"]:
+        for each in self._get(self._namespace, "deployments,cronjobs,pods")["items"]:
             about, spec = each["metadata"], each["spec"]
             of_a_job = each["kind"] == "Pod" and [owner["kind"] for owner in about.get("ownerReferences", [])] != ["ReplicaSet"]
             spec = spec.get("jobTemplate", {"spec": spec})["spec"]
@@ -86,6 +89,10 @@ class Environment:
             if f"/{self.level}/" in repository and "/slipway/" not in repository and not of_a_job and "deletionTimestamp" not in about:
                 found.setdefault(about["labels"]["app.kubernetes.io/name"], set()).add(digest)
         return found
+
+    def migrations(self) -> list[str]:
+        """Return the names of the Jobs of migrations."""
+        return [each["metadata"]["name"] for each in self._get(self._namespace, "jobs", "--selector=app.kubernetes.io/component=migration")["items"]]
 
     def peaks(self, title: str, seconds: float) -> list[float]:
         """Return the highest value of each line in a panel of the dashboards, within the last seconds."""
