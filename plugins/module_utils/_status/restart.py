@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import shutil
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _podman
@@ -27,7 +28,8 @@ def look(site: Mapping[str, Any], host: str, started: Started) -> str:
         running = engine.processes(cluster["name"])
         stopped = sorted(engine.nodes(cluster["name"]).keys() - running.keys())
         store = Given.of(site["backups"]).settings.store if site["backups"] and not stopped else None
-        unmounted = folder.unmounted(running, store.path) if isinstance(store, Folder) else []
+        used = site["results"].get("backup_result", {}).get("location")  # it may be in another checkout
+        unmounted = folder.unmounted(running, Path(used or store.path)) if isinstance(store, Folder) else []
     except (SlipwayError, OSError) as error:
         return f"whether the nodes of the cluster run is unknown: {error}"
     return advice(stopped, unmounted, host, started)

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.parts imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, of_cluster
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import documents
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
@@ -66,9 +66,9 @@ class Place:
 
     @cached_property
     def given(self) -> Given:
-        """The settings of backups. The results of the roles may name a cluster that is gone, or lack a new one."""
+        """The settings of backups, with the cluster's store. The results of the roles may name a cluster that is gone, or lack a new one."""
         given, kubeconfig = Given.of(self.option["backups"]), str(self.home.kubeconfig) if self.cluster else ""
-        return replace(given, kubeconfig=kubeconfig, secrets={**given.secrets, "kubeconfig": kubeconfig})
+        return of_cluster(replace(given, kubeconfig=kubeconfig, secrets={**given.secrets, "kubeconfig": kubeconfig}))[0]
 
     def site(self, store: Store | None) -> Site:
         option = {**self.option, "state": {**self.option["state"], "kubeconfig": str(self.home.kubeconfig)}}

@@ -25,8 +25,9 @@ _NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a
 
 @dataclass(frozen=True)
 class Plan:
-    """``label``: None for a new store. ``password``: empty if it is unknown. ``people``: empty if a key must be generated first."""
+    """``given``: with the cluster's store. ``label``: None for a new store. ``password``: empty if unknown. ``people``: empty until a key is generated."""
 
+    given: Given
     place: places.Place
     memory: Memory
     label: Label | None
@@ -86,10 +87,11 @@ def check(given: Given, new_store: bool, check_mode: bool, progress: Progress) -
 
 def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) -> Plan:
     """Read all, and write nothing. ``new_store``: go on although the store is not the one that the cluster remembers."""
+    given, memory = store.of_cluster(given, new_store)
     people = _people(given, check_mode, progress)
     if (velero := given.settings.velero) and velero.bucket.credentials:
         places.login(given, velero.bucket.credentials, progress)
-    place, memory = places.of(given, progress), store.remembered(given)
+    place = places.of(given, progress)
     expected, options = replace(memory, location="") if new_store else memory, dict[str, Any]()
     try:
         options = bucket.wanted(given, place)
@@ -107,13 +109,13 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
     if people and (label is None or people != label.recipients):
         keys.wrap("trial", people, progress)
     warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
-    return Plan(place, memory, label, store.password(given, place, label, progress) if label else "", people, options, warnings)
+    return Plan(given, place, memory, label, store.password(given, place, label, progress) if label else "", people, options, warnings)
 
 
 def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progress: Progress) -> Result:
     """``history``: the name of one to adopt, "new", or empty for the cluster's own."""
     planned = plan(given, new_store, check_mode, progress)
-    place, settings = planned.place, given.settings
+    given, place, settings = planned.given, planned.place, planned.given.settings
     if not check_mode:
         _make_folder(settings.store)
         store.check_room(place)

@@ -151,8 +151,7 @@ def opened(given: Given, progress: Progress, check_mode: bool = False) -> Store:
 
 def found(given: Given, progress: Progress) -> Store | None:
     """Return the store, or None if it was never made. Raise if it is unreachable, has vanished, is another environment's, or no key opens it."""
-    memory = remembered(given)
-    given = _of_cluster(given, memory)
+    given, memory = of_cluster(given)
     place = places.of(given, progress)
     label = label_of(given, place, memory)
     if label is None:
@@ -161,12 +160,19 @@ def found(given: Given, progress: Progress) -> Store | None:
     return Store(given, place, password(given, place, label, progress), history, progress)
 
 
-def _of_cluster(given: Given, memory: Memory) -> Given:
-    """Follow an embedded cluster that another checkout has made to the default folder of that checkout."""
-    default, theirs = Path(FOLDER, given.environment), Path(memory.location)
-    if given.settings.store == Folder((given.project_dir / default).resolve()) and theirs.parts[-2:] == default.parts and os.access(theirs, os.F_OK):
-        return replace(given, settings=replace(given.settings, store=Folder(theirs)))
-    return given
+def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
+    """Return the settings with the cluster's store, and the cluster's note.
+
+    The default store is a folder of the checkout that created it, and all other checkouts use that folder. If it is gone, this checkout's own
+    counts only if it exists, as after a move of the project, or with ``new_store``.
+    """
+    memory, default = remembered(given), Path(FOLDER, given.environment)
+    own, theirs = (given.project_dir / default).resolve(), Path(memory.location)
+    if given.settings.store != Folder(own) or theirs.parts[-2:] != default.parts:
+        return given, memory
+    if not os.access(theirs, os.F_OK) and (new_store or own.exists()):
+        return given, memory
+    return replace(given, settings=replace(given.settings, store=Folder(theirs))), memory
 
 
 def histories(place: places.Place) -> list[History]:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import itertools
+import random
 import shutil
 import subprocess
 from collections.abc import Callable, Iterator
@@ -127,10 +128,35 @@ def test_a_store_that_has_vanished_is_not_an_empty_one(site: Site) -> None:
     assert site.ensure(new_store=True).history != first
 
 
-def test_a_second_checkout_finds_the_store_of_its_cluster(site: Site) -> None:
-    first = site.ensure()
-    found = site.opened(project_dir=str(site.project / "second"))
-    assert (found.location, found.history) == (first.location, first.history)
+@pytest.mark.parametrize("seed", range(3))
+def test_all_checkouts_use_the_store_of_their_cluster(site: Site, seed: int) -> None:
+    chance, checkouts = random.Random(seed), [str(site.project / name) for name in ("a", "b", "c")]
+    first = site.ensure(project_dir=chance.choice(checkouts))
+    before = site.files(), site.api.writes()
+    for checkout, check_mode in chance.sample(list(itertools.product(checkouts, (False, True))), 6):
+        ensure.check(site.given(project_dir=checkout), False, check_mode, quiet)
+        ensured = site.ensure(check_mode=check_mode, project_dir=checkout)
+        assert not ensured.changed
+        for found in (ensured, site.opened(project_dir=checkout)):
+            assert (found.location, found.history) == (first.location, first.history)
+    assert (site.files(), site.api.writes()) == before
+
+
+def test_a_store_moves_with_its_project(site: Site) -> None:
+    old, new = site.project / "old", site.project / "new"
+    first = site.ensure(project_dir=str(old))
+    old.rename(new)
+    moved = site.ensure(project_dir=str(new))
+    assert (moved.location, moved.history) == (str(new / ".slipway-backups/shop"), first.history)
+
+
+def test_a_store_that_was_deleted_with_another_checkout_is_not_replaced_in_silence(site: Site) -> None:
+    other = site.project / "other"
+    site.ensure(project_dir=str(other))
+    shutil.rmtree(other)
+    refused(site, NotFound, "other/.slipway-backups/shop is empty, but this cluster has saved to it")
+    assert site.ensure(new_store=True).location == str(root(site))
+    assert not other.exists()
 
 
 def test_other_places_are_refused(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
