@@ -131,6 +131,7 @@ def test_creation(step: Step) -> None:
     [(changed, skipped)] = re.findall(r"changed=(\d+) .* skipped=(\d+)", again)
     tasks = re.findall(r"^TASK \[.*", again, re.MULTILINE)
     assert (int(changed), 0 < len(tasks) <= TASKS, int(skipped) <= SKIPPED) == (0, True, True), "\n".join([f"{len(tasks)} tasks, {skipped} skipped", *tasks])
+    assert " changed=0 " in step.types(".venv/bin/ansible-playbook site.yml -i local-prod", "elsewhere", SECOND), "a run from another checkout changes prod"
 
 
 def test_approvals(step: Step) -> None:

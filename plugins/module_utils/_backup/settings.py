@@ -14,10 +14,9 @@ from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._document.variable import known
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._files import BACKUPS
 
 NAME = "slipway_backups"
-FOLDER = ".slipway-backups"
-"""Holds the default store of each environment, in the project."""
 
 OPTION: dict[str, Any] = {"backups": {"type": "dict", "required": True}}
 
@@ -283,7 +282,7 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
             raise InvalidInput(f"{where}.{other[0]} belongs to a bucket: add bucket, or remove {other[0]}")
         if "://" in given["path"]:
             raise InvalidInput(f"{where}.path is an address: write a folder of this machine, or use bucket and endpoint")
-        return Folder(_path(given["path"] or f"{FOLDER}/{environment}", project_dir, f"{where}.path").resolve())
+        return Folder(_path(given["path"] or f"{BACKUPS}/{environment}", project_dir, f"{where}.path").resolve())
     if given["path"]:
         raise InvalidInput(f"{where} has both path and bucket: remove one. For a folder in the bucket, write prefix")
     return _bucket(given, project_dir, where)

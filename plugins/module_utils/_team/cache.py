@@ -181,6 +181,8 @@ def _places(home: Home) -> Mapping[str, str]:
 
 def _portable(text: str, places: list[tuple[str, str]]) -> str:
     """``places``: path and setting, a folder after all that lies in it."""
+    if f"/{_files.BACKUPS}/" in text:  # all checkouts use the store of one
+        return text
     return next((f"<{name}>{text[len(path) :]}" for path, name in places if text == path or text.startswith(f"{path}/")), text)
 
 

@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils import _files
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.ensure import ensure as ensure_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.options import Request, Secret
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Bucket, Folder, Given
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Bucket, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, bucket, folder, identity, keys, places, store
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Label, Memory, Store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Unreachable
@@ -179,14 +179,14 @@ def _check_bucket(given: Given, where: Bucket) -> None:
 def _make_folder(where: Folder | Bucket) -> None:
     if isinstance(where, Folder):
         with places.InFolder(where).told("written"):
-            for each in (where.path.parent, where.path) if where.path.parent.name == FOLDER else (where.path,):
+            for each in (where.path.parent, where.path) if where.path.parent.name == _files.BACKUPS else (where.path,):
                 _files.make_state_folder(each)
 
 
 def _keep_from_git(key: Path, project_dir: Path) -> None:
     """Let git ignore the key. Build contexts have only the files that git would track."""
     rules = key.with_name(_files.GITIGNORE)
-    if key.parent.name != FOLDER and (key.is_relative_to(project_dir.resolve()) or any((each / ".git").exists() for each in key.parents)):
+    if key.parent.name != _files.BACKUPS and (key.is_relative_to(project_dir.resolve()) or any((each / ".git").exists() for each in key.parents)):
         lines = rules.read_bytes().splitlines() if rules.exists() else []
         if b"*.key" not in lines:
             _files.write(rules, b"\n".join([*lines, b"*.key", b""]), 0o644)

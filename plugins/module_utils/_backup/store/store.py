@@ -22,8 +22,8 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _stored
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Folder, Given
+from ansible_collections.slipway.platform.plugins.module_utils import _files, _stored
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import keys, places
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, InvalidInput, NotFound
@@ -166,7 +166,7 @@ def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
     The default store is a folder of the checkout that created it, and all other checkouts use that folder. If it is gone, this checkout's own
     counts only if it exists, as after a move of the project, or with ``new_store``.
     """
-    memory, default = remembered(given), Path(FOLDER, given.environment)
+    memory, default = remembered(given), Path(_files.BACKUPS, given.environment)
     own, theirs = (given.project_dir / default).resolve(), Path(memory.location)
     if given.settings.store != Folder(own) or theirs.parts[-2:] != default.parts:
         return given, memory

@@ -89,6 +89,14 @@ def test_files_of_an_earlier_release_are_taken_over_and_a_second_authority_is_pu
     assert (third.state / ".gitignore").read_text() == "*\n"
 
 
+def test_the_folder_of_the_backups_stays_in_its_checkout(machines):
+    first, second, _ = machines
+    result = {"location": str(first.folder / ".slipway-backups/prod")}
+    first.save(backup_result=result)
+    assert second.read().results == {"backup_result": result}
+    assert not second.save(backup_result=result).changed
+
+
 def test_a_change_that_a_killed_run_did_not_store_is_kept_and_stored_later(machines):
     first, second, _ = machines
     first.issue(ca="old")
