@@ -131,7 +131,6 @@ def test_creation(step: Step) -> None:
     [(changed, skipped)] = re.findall(r"changed=(\d+) .* skipped=(\d+)", again)
     tasks = re.findall(r"^TASK \[.*", again, re.MULTILINE)
     assert (int(changed), 0 < len(tasks) <= TASKS, int(skipped) <= SKIPPED) == (0, True, True), "\n".join([f"{len(tasks)} tasks, {skipped} skipped", *tasks])
-    assert " changed=0 " in step.types(".venv/bin/ansible-playbook site.yml -i local-prod", "elsewhere", SECOND), "a run from another checkout changes prod"
 
 
 def test_approvals(step: Step) -> None:
@@ -140,6 +139,8 @@ def test_approvals(step: Step) -> None:
     assert "SAMPLE" in said["./slipway local scan --services-only"]
     with users():
         all_is_well(step, "v1.0.0", "v1.0.0-rc.1")
+        elsewhere = step.types(".venv/bin/ansible-playbook site.yml -i local-prod", "elsewhere", SECOND)
+    assert " changed=0 " in elsewhere, f"a run from another checkout changes prod:\n{elsewhere}"
 
 
 def test_migration(step: Step) -> None:
