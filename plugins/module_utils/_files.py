@@ -12,8 +12,6 @@ from pathlib import Path
 from typing import BinaryIO, Literal
 
 GITIGNORE = ".gitignore"
-BACKUPS = ".slipway-backups"
-"""Holds the default backup store of each environment, in the project."""
 
 
 def write(path: Path, content: bytes | str, mode: int = 0o600) -> None:

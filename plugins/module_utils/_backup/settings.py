@@ -14,9 +14,10 @@ from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._document.variable import known
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._files import BACKUPS
 
 NAME = "slipway_backups"
+FOLDER = ".slipway-backups"
+"""Holds the default store of each environment, in the project."""
 
 OPTION: dict[str, Any] = {"backups": {"type": "dict", "required": True}}
 
@@ -72,9 +73,10 @@ _FORMS = {
 
 @dataclass(frozen=True)
 class Folder:
-    """A store on this machine. ``path`` is absolute."""
+    """A store on this machine. ``path`` is absolute. ``relative``: the path of the settings, if it begins in the project."""
 
     path: Path
+    relative: str = field(default="", compare=False)
 
     @property
     def location(self) -> str:
@@ -282,7 +284,8 @@ def _store(given: Mapping[str, str], environment: str, project_dir: Path) -> Fol
             raise InvalidInput(f"{where}.{other[0]} belongs to a bucket: add bucket, or remove {other[0]}")
         if "://" in given["path"]:
             raise InvalidInput(f"{where}.path is an address: write a folder of this machine, or use bucket and endpoint")
-        return Folder(_path(given["path"] or f"{BACKUPS}/{environment}", project_dir, f"{where}.path").resolve())
+        text = given["path"] or f"{FOLDER}/{environment}"
+        return Folder(_path(text, project_dir, f"{where}.path").resolve(), "" if text.startswith(("/", "~")) else str(Path(text)))
     if given["path"]:
         raise InvalidInput(f"{where} has both path and bucket: remove one. For a folder in the bucket, write prefix")
     return _bucket(given, project_dir, where)

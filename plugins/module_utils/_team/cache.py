@@ -30,6 +30,8 @@ _FOLDERS = {"tls": "**/*", "images": "*.json", "rds": "*.crt", "registry": "*.js
 """The units beside the results, each with the pattern of its files."""
 _UNIT = re.compile("|".join([r"results/\w+\.json", *_FOLDERS]))
 _FILE = re.compile(r"(?:[\w*][\w.*@+-]*/)*[\w*][\w.*@+-]*")
+_FIXED = "backup_result"
+"""Its path is the same for all checkouts: they share the store of one."""
 _PLACE = re.compile(r"<(\w+)>(/.*)?", re.DOTALL)
 
 Unit = dict[str, Any]
@@ -116,7 +118,7 @@ def _units(home: Home) -> dict[str, Unit]:
             continue
         name = path.relative_to(root).as_posix()
         if _UNIT.fullmatch(name) and isinstance(value, dict) and path.stem in value:
-            units[name] = {name: {"value": _texts(value, lambda text: _portable(text, places))}}
+            units[name] = {name: {"value": value if path.stem == _FIXED else _texts(value, lambda text: _portable(text, places))}}
     for name, pattern in _FOLDERS.items():
         files = {path.relative_to(root).as_posix(): path for path in (root / name).glob(pattern) if path.is_file()}
         if unit := {each: _file(path) for each, path in files.items() if _FILE.fullmatch(each)}:
@@ -181,8 +183,6 @@ def _places(home: Home) -> Mapping[str, str]:
 
 def _portable(text: str, places: list[tuple[str, str]]) -> str:
     """``places``: path and setting, a folder after all that lies in it."""
-    if f"/{_files.BACKUPS}/" in text:  # all checkouts use the store of one
-        return text
     return next((f"<{name}>{text[len(path) :]}" for path, name in places if text == path or text.startswith(f"{path}/")), text)
 
 

@@ -13,12 +13,12 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils import _files
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.ensure import ensure as ensure_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.options import Request, Secret
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Bucket, Folder, Given
+from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Bucket, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, bucket, folder, identity, keys, places, store
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Label, Memory, Store
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 
 _NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a disaster: list files with public keys, such as [inventories/keys/ada.age.pub]"
 
@@ -135,6 +135,8 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
         changes.append("give Velero an identity in AWS")  # before its chart, because a pod gets it only at its start
     gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, keys.GENERATED})
     warnings = [f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"] if gone else []
+    if planned.memory.location not in ("", made.location):
+        warnings.append(f"this cluster has saved to {printable(planned.memory.location)} until now, and goes on in {made.location}")
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
     return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, [*planned.warnings, *warnings])
 
@@ -179,14 +181,14 @@ def _check_bucket(given: Given, where: Bucket) -> None:
 def _make_folder(where: Folder | Bucket) -> None:
     if isinstance(where, Folder):
         with places.InFolder(where).told("written"):
-            for each in (where.path.parent, where.path) if where.path.parent.name == _files.BACKUPS else (where.path,):
+            for each in (where.path.parent, where.path) if where.path.parent.name == FOLDER else (where.path,):
                 _files.make_state_folder(each)
 
 
 def _keep_from_git(key: Path, project_dir: Path) -> None:
     """Let git ignore the key. Build contexts have only the files that git would track."""
     rules = key.with_name(_files.GITIGNORE)
-    if key.parent.name != _files.BACKUPS and (key.is_relative_to(project_dir.resolve()) or any((each / ".git").exists() for each in key.parents)):
+    if key.parent.name != FOLDER and (key.is_relative_to(project_dir.resolve()) or any((each / ".git").exists() for each in key.parents)):
         lines = rules.read_bytes().splitlines() if rules.exists() else []
         if b"*.key" not in lines:
             _files.write(rules, b"\n".join([*lines, b"*.key", b""]), 0o644)

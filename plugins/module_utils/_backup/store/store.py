@@ -13,7 +13,6 @@ A cluster writes to one history, and remembers it together with the store. So it
 from __future__ import annotations
 
 import json
-import os
 import re
 import secrets
 from collections.abc import Mapping
@@ -22,7 +21,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _files, _stored
+from ansible_collections.slipway.platform.plugins.module_utils import _stored
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import NAME, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import keys, places
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp, utc_now
@@ -57,11 +56,12 @@ class Label:
 
 @dataclass(frozen=True)
 class Memory:
-    """A cluster's note of its store and history."""
+    """A cluster's note of its store and history. ``relative``: that of a ``Folder``; older notes lack it."""
 
     location: str = ""
     id: str = ""
     history: str = ""
+    relative: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)
@@ -128,7 +128,8 @@ class Store:
         store, client = self.at(name), cluster(self.given)
         if client:
             metadata = {"name": _memory_name(self.given), "namespace": self.given.state_namespace}
-            data = asdict(Memory(self.location, self.id, name))
+            where = self.given.settings.store
+            data = asdict(Memory(self.location, self.id, name, where.relative if isinstance(where, Folder) else ""))
             client.apply(_CONFIG_MAP, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}, force=True)
         return store
 
@@ -163,16 +164,24 @@ def found(given: Given, progress: Progress) -> Store | None:
 def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
     """Return the settings with the cluster's store, and the cluster's note.
 
-    The default store is a folder of the checkout that created it, and all other checkouts use that folder. If it is gone, this checkout's own
-    counts only if it exists, as after a move of the project, or with ``new_store``.
+    A relative path begins in the checkout that created the store. If the store is no longer there, this checkout's folder counts only
+    if it has that very store, as after a move of the project, or with ``new_store``.
     """
-    memory, default = remembered(given), Path(_files.BACKUPS, given.environment)
-    own, theirs = (given.project_dir / default).resolve(), Path(memory.location)
-    if given.settings.store != Folder(own) or theirs.parts[-2:] != default.parts:
+    memory, own = remembered(given), given.settings.store
+    if not isinstance(own, Folder) or not own.relative or not Path(memory.location).is_absolute():
         return given, memory
-    if not os.access(theirs, os.F_OK) and (new_store or own.exists()):
+    theirs = replace(own, path=Path(memory.location).resolve())
+    if theirs == own or not (memory.relative == own.relative if memory.relative else memory.location.endswith(f"/{own.relative}")):
         return given, memory
-    return replace(given, settings=replace(given.settings, store=Folder(theirs))), memory
+
+    def at(folder: Folder) -> Given:
+        return replace(given, settings=replace(given.settings, store=folder))
+
+    def has_it(folder: Folder) -> bool:
+        label = label_of(at(folder), places.InFolder(folder), Memory())
+        return label is not None and label.id == memory.id
+
+    return at(theirs if has_it(theirs) or not (new_store or has_it(own)) else own), memory
 
 
 def histories(place: places.Place) -> list[History]:

@@ -91,7 +91,7 @@ def test_files_of_an_earlier_release_are_taken_over_and_a_second_authority_is_pu
 
 def test_the_folder_of_the_backups_stays_in_its_checkout(machines):
     first, second, _ = machines
-    result = {"location": str(first.folder / ".slipway-backups/prod")}
+    result = {"location": str(first.folder / "saved/prod")}
     first.save(backup_result=result)
     assert second.read().results == {"backup_result": result}
     assert not second.save(backup_result=result).changed

@@ -128,30 +128,54 @@ def test_a_store_that_has_vanished_is_not_an_empty_one(site: Site) -> None:
     assert site.ensure(new_store=True).history != first
 
 
-@pytest.mark.parametrize("seed", range(3))
-def test_all_checkouts_use_the_store_of_their_cluster(site: Site, seed: int) -> None:
-    chance, checkouts = random.Random(seed), [str(site.project / name) for name in ("a", "b", "c")]
-    first = site.ensure(project_dir=chance.choice(checkouts))
+@pytest.mark.parametrize(("path", "linked"), [("", False), ("", True), ("./saved//shop", False), ("saved/shop", True), ("../saved", False)])
+def test_all_checkouts_use_the_store_of_their_cluster(site: Site, path: str, linked: bool) -> None:
+    chance, checkouts = random.Random(f"{path}{linked}"), [str(site.project / name / "shop") for name in ("a", "b", "c")]
+    site.settings, creator = {"store": {"path": path}}, Path(chance.choice(checkouts))
+    creator.mkdir(parents=True)
+    if linked:
+        (site.project / "disk").mkdir()
+        (creator / (path or ".slipway-backups/shop")).parent.symlink_to(site.project / "disk")
+    first = site.ensure(project_dir=str(creator))
     before = site.files(), site.api.writes()
     for checkout, check_mode in chance.sample(list(itertools.product(checkouts, (False, True))), 6):
         ensure.check(site.given(project_dir=checkout), False, check_mode, quiet)
         ensured = site.ensure(check_mode=check_mode, project_dir=checkout)
-        assert not ensured.changed
+        assert (ensured.changed, ensured.warnings) == (False, [])
         for found in (ensured, site.opened(project_dir=checkout)):
             assert (found.location, found.history) == (first.location, first.history)
     assert (site.files(), site.api.writes()) == before
 
 
-def test_a_store_moves_with_its_project(site: Site) -> None:
+def test_a_note_of_an_earlier_release_leads_to_the_store(site: Site) -> None:
+    first = site.ensure()
+    del site.api.objects["/api/v1/namespaces/kube-system/configmaps/slipway-shop-backups"]["data"]["relative"]
+    second = site.ensure(project_dir=str(site.project / "second"))
+    assert (second.location, second.changed) == (first.location, False)
+
+
+@pytest.mark.parametrize("left", ["nothing", "an empty folder", "a link"])
+def test_a_store_moves_with_its_project(site: Site, left: str) -> None:
     old, new = site.project / "old", site.project / "new"
     first = site.ensure(project_dir=str(old))
     old.rename(new)
+    if left == "a link":
+        old.symlink_to(new)
+    elif left == "an empty folder":
+        Path(first.location).mkdir(parents=True)
     moved = site.ensure(project_dir=str(new))
     assert (moved.location, moved.history) == (str(new / ".slipway-backups/shop"), first.history)
+    assert moved.warnings == [f"this cluster has saved to {first.location} until now, and goes on in {moved.location}"]
 
 
-def test_a_store_that_was_deleted_with_another_checkout_is_not_replaced_in_silence(site: Site) -> None:
+@pytest.mark.parametrize("here", ["nothing", "an empty folder", "an older store"])
+def test_a_store_that_was_deleted_with_another_checkout_is_not_replaced_in_silence(site: Site, here: str) -> None:
     other = site.project / "other"
+    if here == "an older store":
+        site.ensure()
+        site.lose_cluster()
+    elif here == "an empty folder":
+        root(site).mkdir(parents=True)
     site.ensure(project_dir=str(other))
     shutil.rmtree(other)
     refused(site, NotFound, "other/.slipway-backups/shop is empty, but this cluster has saved to it")
