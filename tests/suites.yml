@@ -26,16 +26,16 @@ quick:
   lint:
     command: scripts/lint --quick
     reads: ["*"]
-    cost: 170
+    cost: 61 # measured
   unit:
     command: pytest -q --numprocesses=auto --dist=loadfile -m "not slow"
     reads: ["*"]
-    cost: 500
+    cost: 344 # measured
   molecule:
     command: molecule test
     runs: [molecule/default, molecule/*/vars.yml]
     cleanup: molecule destroy
-    cost: 1100
+    cost: 453 # measured
     fresh: 700
 
 # Every suite reads these.
@@ -327,7 +327,7 @@ suites:
       rollback: 113 # measured
       rotation: 56 # measured
       restore: 114 # measured
-      clone: 80
+      clone: 58 # measured
       rename: 373 # measured
       sleep: 77 # measured
       vulnerability: 160 # measured
