@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -133,12 +134,9 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
         changes += [f"mount it in {node}" for node in folder.mount(given.embedded, settings.store.path, made.id, check_mode)]
     if settings.velero and not settings.velero.bucket.credentials and identity.ensure_for_velero(given, settings.velero.bucket, check_mode, progress):
         changes.append("give Velero an identity in AWS")  # before its chart, because a pod gets it only at its start
-    gone = sorted(set(planned.label.recipients if planned.label else ()) - {*people, keys.GENERATED})
-    warnings = [f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"] if gone else []
-    if planned.memory.location not in ("", made.location):
-        warnings.append(f"this cluster has saved to {printable(planned.memory.location)} until now, and goes on in {made.location}")
+    warnings = [*planned.warnings, *_left_behind(planned, made, people)]
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
-    return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, [*planned.warnings, *warnings])
+    return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, warnings)
 
 
 def leave(given: Given, check_mode: bool, progress: Progress) -> bool:
@@ -222,6 +220,25 @@ def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tupl
     name = "" if wanted == "new" else wanted or own
     if not name:
         return replace(made, history="new") if check_mode else made.begin_history(), ["begin a history"]
-    if memory == Memory(made.location, made.id, name):
+    where = made.given.settings.store
+    respelled = isinstance(where, Folder) and where.relative and not memory.is_for(where)
+    if memory == Memory(made.location, made.id, name) and not respelled:
         return replace(made, history=name), []
     return made.at(name) if check_mode else made.adopt(name), [f"go on with the history {name}"]
+
+
+def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) -> Iterator[str]:
+    """Name each person, key, place and history that counted before this run, and no longer does."""
+    memory, where, before = planned.memory, made.given.settings.store, planned.label.recipients if planned.label else {}
+    if gone := sorted(set(before) - {*people, keys.GENERATED}):
+        yield f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"
+    if isinstance(where, Folder) and keys.GENERATED in before.keys() & people.keys() and before[keys.GENERATED] != people[keys.GENERATED]:
+        yield (
+            f"the key of the backup store has changed, and only {where.key_file} opens it now:"
+            " keep a copy of it, or put the earlier key in its place and run site.yml again"
+        )
+    if memory.location not in ("", made.location):
+        other = "" if memory.id == made.id else ", which has none of those backups"
+        yield f"this cluster has saved to {printable(memory.location)} until now, and goes on in {made.location}{other}"
+    if memory.id == made.id and memory.history != made.history and memory.history not in made.place.names(store.HISTORIES):
+        yield f"the backup store {made.location} lacks the history {printable(memory.history)} with this cluster's backups: it may be an older copy"

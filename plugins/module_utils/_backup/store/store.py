@@ -63,6 +63,10 @@ class Memory:
     history: str = ""
     relative: str = field(default="", compare=False)
 
+    def is_for(self, folder: Folder) -> bool:
+        """Whether the note was written for this relative path, in whichever checkout."""
+        return self.relative == folder.relative if self.relative else self.location.endswith(f"/{folder.relative}")
+
 
 @dataclass(frozen=True)
 class History:
@@ -171,7 +175,7 @@ def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
     if not isinstance(own, Folder) or not own.relative or not Path(memory.location).is_absolute():
         return given, memory
     theirs = replace(own, path=Path(memory.location).resolve())
-    if theirs == own or not (memory.relative == own.relative if memory.relative else memory.location.endswith(f"/{own.relative}")):
+    if theirs == own or not memory.is_for(own):
         return given, memory
 
     def at(folder: Folder) -> Given:
@@ -199,8 +203,9 @@ def label_of(given: Given, place: places.Place, memory: Memory) -> Label | None:
     if label is None and (own is not None or older):
         raise Conflict(f"{LABEL} of the backup store {location} is missing or damaged: put it back from a copy, or name another place in {NAME}.store")
     if label is None and memory.location == location:
+        moved = " If it has moved with a checkout, run site.yml in that one." if memory.relative else ""
         raise NotFound(
-            f"the backup store {location} is empty, but this cluster has saved to it: mount it or put it back."
+            f"the backup store {location} is empty, but this cluster has saved to it: mount it or put it back.{moved}"
             " If it is lost for good, run site.yml with -e new_store=true"
         )
     if label and label.environment != given.environment:

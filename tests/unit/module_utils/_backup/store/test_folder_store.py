@@ -178,9 +178,57 @@ def test_a_store_that_was_deleted_with_another_checkout_is_not_replaced_in_silen
         root(site).mkdir(parents=True)
     site.ensure(project_dir=str(other))
     shutil.rmtree(other)
-    refused(site, NotFound, "other/.slipway-backups/shop is empty, but this cluster has saved to it")
+    refused(site, NotFound, "other/.slipway-backups/shop is empty, but this cluster has saved to it.* moved with a checkout")
     assert site.ensure(new_store=True).location == str(root(site))
     assert not other.exists()
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_a_run_names_exactly_what_it_leaves_behind(site: Site, seed: int) -> None:
+    chance, place = random.Random(seed), root(site)
+    last = site.ensure()
+    for step, event in enumerate(chance.sample(["moved", "moved without its key", "left", "key lost", "history lost", "nothing"], 3)):
+        old, key = place, Path(f"{place}.key")
+        if event in ("moved", "moved without its key", "left"):
+            place = site.project / f"place {step}"
+            site.settings = {"store": {"path": chance.choice([str(place), place.name])}}
+        if event.startswith("moved"):
+            old.rename(place)
+        if event == "moved":
+            key.rename(f"{place}.key")
+        elif event == "key lost":
+            key.unlink()
+        elif event == "history lost":
+            shutil.rmtree(place / store.HISTORIES / last.history)
+        expected = {
+            f"only {place}.key opens it now": "key" in event,
+            f"saved to {old} until now, and goes on in {place}": place != old,
+            "none of those backups": event == "left",
+            f"lacks the history {last.history}": event == "history lost",
+        }
+        foreseen, last = site.ensure(check_mode=True), site.ensure()
+        assert {words: words in " ".join(last.warnings) for words in expected} == expected, event
+        assert (foreseen.warnings, site.ensure().warnings) == (last.warnings, [])
+
+
+def test_an_earlier_key_that_is_put_back_opens_the_store_again(site: Site) -> None:
+    site.ensure()
+    password, key = site.opened().password, Path(f"{root(site)}.key")
+    copy = key.rename(site.project / "copy")
+    site.ensure()
+    shutil.copy(copy, key)
+    site.ensure()
+    site.lose_cluster()
+    assert site.opened(key=str(copy)).password == password
+
+
+def test_a_path_that_becomes_relative_leads_other_checkouts_to_the_store(site: Site) -> None:
+    site.settings = {"store": {"path": str(site.project / "a/saved")}}
+    first = site.ensure(project_dir=str(site.project / "a/shop"))
+    site.settings = {"store": {"path": "../saved"}}
+    site.ensure(project_dir=str(site.project / "a/shop"))
+    second = site.ensure(project_dir=str(site.project / "b/shop"))
+    assert (second.location, second.changed) == (first.location, False)
 
 
 def test_other_places_are_refused(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
