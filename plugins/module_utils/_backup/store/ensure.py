@@ -195,24 +195,38 @@ def _keep_from_git(key: Path, project_dir: Path) -> None:
 def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
     """Wrap the password again if the people have changed, or a file is lost. Return the people and the changes."""
     people, where = planned.people, made.given.settings.store
+    changes = list[str]()
     if not people and isinstance(where, Folder):
+        people, changes = _put_key(made, where, planned.label, check_mode)
         if check_mode:
-            return {keys.GENERATED: []}, [f"generate the key {where.key_file}"]
-        with places.InFolder(where).told("written"):
-            _keep_from_git(where.key_file, made.given.project_dir)
-            keys.generate(where.key_file, made.progress)
-        people = {keys.GENERATED: [keys.public(where.key_file, made.progress)]}
+            return people, changes
 
     def label(wrapped: bytes) -> Label:
         return Label(made.given.environment, made.id, people, hashlib.sha256(wrapped).hexdigest())
 
     if planned.label == label(made.place.read(store.WRAPPED) or b""):
-        return people, []
+        return people, changes
     if not check_mode:
         wrapped = keys.wrap(made.password, people, made.progress)
         made.place.write(store.WRAPPED, wrapped)
         made.place.write(store.LABEL, label(wrapped).to_json())
-    return people, [f"wrap its password for {', '.join(sorted(people))}"]
+    return people, [*changes, f"wrap its password for {', '.join(sorted(people))}"]
+
+
+def _put_key(made: Store, where: Folder, label: Label | None, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
+    """Put a key beside the store. If the run was given a copy of the generated one, take that: a new key would lock out the rest of the run."""
+    copy, earlier = Path(made.given.key).expanduser(), label.recipients.get(keys.GENERATED) if label and made.given.key else None
+    kept = earlier if earlier and earlier == [keys.public(copy, made.progress)] else []
+    changes = [f"copy the key to {where.key_file}" if kept else f"generate the key {where.key_file}"]
+    if check_mode:
+        return {keys.GENERATED: kept}, changes
+    with places.InFolder(where).told("written"):
+        _keep_from_git(where.key_file, made.given.project_dir)
+        if kept:
+            keys.copy(copy, where.key_file)
+        else:
+            keys.generate(where.key_file, made.progress)
+    return {keys.GENERATED: [keys.public(where.key_file, made.progress)]}, changes
 
 
 def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
@@ -232,12 +246,14 @@ def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) ->
     memory, where, before = planned.memory, made.given.settings.store, planned.label.recipients if planned.label else {}
     if gone := sorted(set(before) - {*people, keys.GENERATED}):
         yield f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"
-    if isinstance(where, Folder) and keys.GENERATED in before.keys() & people.keys() and before[keys.GENERATED] != people[keys.GENERATED]:
+    if keys.GENERATED in before and keys.GENERATED not in people:
+        yield f"the generated key no longer opens the backup store: from now on, use {keys.whose(people)}"
+    elif keys.GENERATED in before and isinstance(where, Folder) and before[keys.GENERATED] != people[keys.GENERATED]:
         yield (
             f"the key of the backup store has changed, and only {where.key_file} opens it now:"
             " keep a copy of it, or put the earlier key in its place and run site.yml again"
         )
-    if memory.location not in ("", made.location):
+    if memory.location and (memory.location, memory.id) != (made.location, made.id):
         other = "" if memory.id == made.id else ", which has none of those backups"
         yield f"this cluster has saved to {printable(memory.location)} until now, and goes on in {made.location}{other}"
     if memory.id == made.id and memory.history != made.history and memory.history not in made.place.names(store.HISTORIES):

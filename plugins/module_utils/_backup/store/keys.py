@@ -64,6 +64,10 @@ def generate(file: Path, progress: Progress) -> None:
     _files.write(file, _command.run([_program("age-keygen", progress)], deadline=_SECONDS).stdout)
 
 
+def copy(file: Path, to: Path) -> None:
+    _files.write(to, _text(file, "key"))
+
+
 def public(file: Path, progress: Progress) -> str:
     """Return the public half of a generated key."""
     done = _command.run([_program("age-keygen", progress), "-y"], stdin=_text(file, "the generated key").encode(), deadline=_SECONDS, check=False)

@@ -125,7 +125,9 @@ def test_a_store_that_has_vanished_is_not_an_empty_one(site: Site) -> None:
     site.settings = {"store": {"path": "away"}}
     assert site.ensure().history == first, "a store that was moved goes on"
     shutil.rmtree(site.project / "away")
-    assert site.ensure(new_store=True).history != first
+    anew = site.ensure(new_store=True)
+    assert anew.history != first
+    assert "none of those backups" in anew.warnings[0]
 
 
 @pytest.mark.parametrize(("path", "linked"), [("", False), ("", True), ("./saved//shop", False), ("saved/shop", True), ("../saved", False)])
@@ -220,6 +222,26 @@ def test_an_earlier_key_that_is_put_back_opens_the_store_again(site: Site) -> No
     site.ensure()
     site.lose_cluster()
     assert site.opened(key=str(copy)).password == password
+
+
+@pytest.mark.parametrize("encoding", ["ascii", "utf-16"])
+def test_a_rebuild_with_a_copy_of_the_generated_key_keeps_that_key(site: Site, encoding: str) -> None:
+    site.ensure()
+    password, key, copy = site.opened().password, Path(f"{root(site)}.key"), site.project / "copy"
+    copy.write_text(key.read_text(), encoding)
+    key.unlink()
+    site.lose_cluster()
+    assert (site.ensure(check_mode=True, key=str(copy)).warnings, key.exists()) == ([], False)
+    assert site.ensure(key=str(copy)).warnings == []
+    assert (key.stat().st_mode & 0o777, site.ensure().changed, site.opened(key=str(copy)).password) == (0o600, False, password)
+
+
+def test_the_first_recipient_takes_the_place_of_the_generated_key(site: Site) -> None:
+    site.ensure()
+    site.person("ada")
+    site.settings = {"recipients": ["ada.pub"]}
+    assert site.ensure().warnings == ["the generated key no longer opens the backup store: from now on, use the private key of ada"]
+    refused(site, Denied, "does not open", key=f"{root(site)}.key")
 
 
 def test_a_path_that_becomes_relative_leads_other_checkouts_to_the_store(site: Site) -> None:
