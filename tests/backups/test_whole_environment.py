@@ -61,6 +61,7 @@ def files_of(history: Path) -> set[Path]:
 
 @pytest.mark.usefixtures("orders")
 def test_a_lost_volume_returns_and_a_second_run_changes_nothing(world: World) -> None:
+    world.succeed("site.yml")  # other tests leave a failed release, or a rebuilt registry that lacks the base images
     before, migrations = seen(world), world.migrations()
     world.kubectl("delete", "--namespace=postgres", "persistentvolumeclaim/data-postgres-0", "pod/postgres-0")
     assert "restore.yml" in world.run("site.yml", "--tags=release").stdout
