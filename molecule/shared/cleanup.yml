@@ -3,11 +3,13 @@
 - name: Remove the pods of this scenario
   hosts: localhost
   gather_facts: false
+  vars_files: [../../playbooks/vars.yml]
   vars:
     __scenario: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME') }}"
     __namespaces:
       default: [amqp, mysql, observability]
       promotion: [molecule-dev, molecule-stage, molecule-prod]
+    __emptied: "{{ __namespaces[__scenario] | default([__scenario]) if (slipway_state_dir ~ '/kubeconfig') is exists else [] }}"
   tasks:
     - name: Remove the workloads in its namespaces
       ansible.builtin.command:
@@ -19,6 +21,13 @@
           - deployments,statefulsets
           - --all
           - --wait=false
-      loop: "{{ __namespaces[__scenario] | default([__scenario]) }}"
+      loop: "{{ __emptied }}"
       changed_when: true
-      when: (slipway_state_dir ~ '/kubeconfig') is exists
+
+    # Later roles trust the results: backup would fail, since it finds no server to dump.
+    - name: Empty the results of the removed servers
+      slipway.platform.results:
+        directory: "{{ slipway_state_dir }}/results"
+        home: "{{ slipway.home | default(omit, true) }}"
+        values: "{{ {item: {}} }}"
+      loop: "{{ __emptied | product(['_result']) | map('join') | select('in', slipway.server_results) }}"
