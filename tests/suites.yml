@@ -2,7 +2,7 @@
 #
 # A row runs one of:
 #   command    a shell command; cleanup removes its cluster after a failure or a stop
-#   scenario   every check of a molecule scenario; scenarios with the same env share a cluster
+#   scenario   every check of a molecule scenario; scenarios with the same env share a cluster, unless they have the key alone
 #   slow       the unit tests with the mark slow in these files and folders
 # A change selects a row if it touches a file that the row reaches. scripts/tiers/graph.py follows the code from the scenario, the slow tests, or the paths
 # in the command and its make target. These keys name more files and folders; * also matches slashes:
@@ -259,11 +259,14 @@ suites:
     cost: 62 # measured
 
   # --- whole environments
+  # site.yml gives every role other inputs than its scenario does, so a later scenario would not find what it needs.
   site:
     scenario: site
+    alone: true
     cost: 1143 # measured
   site_rollout:
     scenario: site_rollout
+    alone: true
     cost: 321 # measured
   promotion:
     scenario: promotion

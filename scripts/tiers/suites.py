@@ -16,7 +16,7 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 TABLE = "tests/suites.yml"
 # A file stays with a single worker, so that its fixtures are made once.
 _SLOW_TESTS = "pytest -q --numprocesses=auto --dist=loadfile -m slow"
-_KEYS = {"command", "scenario", "slow", "cost", "fresh", "runs", "reads", "only", "env", "cleanup", "cluster", "steps", "always"}
+_KEYS = {"command", "scenario", "slow", "cost", "fresh", "runs", "reads", "only", "env", "cleanup", "cluster", "alone", "steps", "always"}
 
 
 @dataclass(frozen=True)
@@ -37,6 +37,7 @@ class Suite:
     env: Mapping[str, str] = field(default_factory=dict)
     cleanup: str = ""
     cluster: int = 0
+    alone: bool = False
     quick: bool = False
     steps: tuple[Suite, ...] = ()
     after: str = ""
@@ -53,7 +54,9 @@ class Suite:
         return self.of or self.name
 
     def shares_cluster(self, other: Suite | None) -> bool:
-        return other is not None and bool(self.cluster and other.cluster) and (self.env, self.cleanup) == (other.env, other.cleanup)
+        if other is None or self.alone or other.alone:
+            return False
+        return bool(self.cluster and other.cluster) and (self.env, self.cleanup) == (other.env, other.cleanup)
 
 
 @dataclass(frozen=True)
@@ -113,7 +116,7 @@ def _suite(name: str, row: Mapping[str, Any], document: Mapping[str, Any], makef
     runs = (*([f"molecule/{scenario}"] if scenario else _paths_in(command, makefile)), *row.get("runs", ()))
     only = tuple(row.get("only", ()))
     reads = (*row.get("reads", ()), *(only or document.get("shared", ())))
-    suite = Suite(name, command, row["cost"], row.get("fresh", 0), runs, reads, only, row.get("env", {}), cleanup, cluster)
+    suite = Suite(name, command, row["cost"], row.get("fresh", 0), runs, reads, only, row.get("env", {}), cleanup, cluster, row.get("alone", False))
     return _with_steps(suite, row) if row.keys() & {"steps", "always"} else suite
 
 

@@ -369,6 +369,16 @@ def test_scenarios_share_a_cluster_until_one_fails():
         assert machine.created == 1 + sum(bool(outcome.failed) for outcome in outcomes[:-1])
 
 
+def test_a_scenario_that_runs_alone_neither_finds_nor_leaves_a_cluster():
+    for chance in map(random.Random, SEEDS[:20]):
+        rows = {f"s{number}": {"scenario": f"s{number}", "cost": chance.randint(1, 3000), "alone": number < 2} for number in range(6)}
+        commands = []
+        machine = schedule.Machine(lambda suite, command, seconds, commands=commands: (commands.append(command.split()[-1]) or 0, ""), float, float)
+        list(schedule.run(schedule.together(suites.parse({"cluster": 130, "quick": {}, "suites": rows}).suites), machine))
+        clusters = sorted(sorted(each.split()) for each in " ".join(commands).split("destroy"))
+        assert clusters == [[], ["s0"], ["s1"], ["s2", "s3", "s4", "s5"]]
+
+
 def test_leftovers_fail_a_scenario():
     machine = schedule.Machine(lambda suite, command, seconds: (int(command == "destroy"), ""), float, float)
     (outcome,) = schedule.run([suites.Suite("s", "test", 50, cleanup="destroy", cluster=130)], machine)
