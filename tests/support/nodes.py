@@ -231,7 +231,23 @@ esac
 """,
     "hostname": "echo $NODE",
     "sync": "",
-    "kubectl": "echo ok",
+    # A restarted kubelet has probed its pod when it is asked for the third time. The API still has the status from before.
+    "kubectl": """
+case "$*" in
+  *"get pods"*)
+    if [ -e "$root/broken/api" ]; then exit 1; fi
+    echo '{"items": [{"metadata": {"namespace": "shop", "name": "web", "uid": "1"}, "spec": {"containers": [{"name": "web", "readinessProbe": {}}]},'
+    echo '"status": {"conditions": [{"type": "Ready", "status": "True"}]}}]}' ;;
+  */metrics/probes)
+    for url; do :; done
+    node=$(echo "$url" | cut -d / -f 5); echo >> "$root/$node/run/asked"
+    if [ "$(wc -l < "$root/$node/run/asked")" -ge 3 ] && [ ! -e "$root/broken/pod" ]; then
+      log "pod on $node is ready"
+      echo 'prober_probe_total{container="web",namespace="shop",pod="web",pod_uid="1",probe_type="Readiness",result="successful"} 1'
+    fi ;;
+  *) echo ok ;;
+esac
+""",
     "journalctl": "echo E0615 something is wrong",
     "curl": """
 for url; do :; done
@@ -267,7 +283,7 @@ esac
 """,
     "systemctl": """
 if [ "$1" = restart ]; then
-  log "kubelet of $NODE restarts"
+  log "kubelet of $NODE restarts"; rm -f run/asked
   if [ ! -e var/lib/kubelet/pki/kubelet.crt ]; then issuing serving "$NODE"; fi
   if [ -e etc/kubernetes/bootstrap-kubelet.conf ] && [ ! -e var/lib/kubelet/pki/kubelet-client-current.pem ]; then
     grep -q 'token: abcdef.0123456789abcdef' etc/kubernetes/bootstrap-kubelet.conf

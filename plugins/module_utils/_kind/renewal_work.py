@@ -11,14 +11,14 @@ import ssl
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _command, _files, _podman
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._kind import kubeconfig, node_steps, record, static_pods
+from ansible_collections.slipway.platform.plugins.module_utils._kind import kubeconfig, node_steps, record, reprobing, static_pods
 from ansible_collections.slipway.platform.plugins.module_utils._kind.certificates import ADMIN, PKI, Node, look_at, serial
 from ansible_collections.slipway.platform.plugins.module_utils._kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._kind.renewal import Plan, Request, Result, Seen, listed, old_pods, plan, state, unproven
@@ -27,6 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._x509 import read
 from ansible_collections.slipway.platform.plugins.module_utils._x509.certificate import Certificate
 
 Served = Callable[[str, int], bytes]
+_PODS_SECONDS = 60.0
 
 
 def served(address: str, port: int) -> bytes:
@@ -124,13 +125,13 @@ class Renewal:
             return seen
         for name, paths in decided.kubeadm.items():
             self._kubeadm(next(node for node in seen.nodes if node.name == name), paths)
-        self._kubelets(seen, decided)
+        controller = next(node.name for node in seen.nodes if node.controls)
+        self._kubelets(seen, decided, controller)
         # Read the state again: programs that the plan did not include may now be older than their files, too.
         present = self.look()
         for node in present.nodes:
             self._restart(node, old_pods(present, node))
-        self._workers(seen, decided)
-        controller = next(node.name for node in seen.nodes if node.controls)
+        self._workers(seen, decided, controller)
         if any(entry["name"] == "kube-apiserver" for entry in self.restarted):
             static_pods.restart_followers(self._engine, controller)
         if decided.kubeconfig:
@@ -143,21 +144,20 @@ class Renewal:
         self._progress(f"cluster {self._request.name}: renewing {len(names)} certificates on {node.name}")
         self._steps.renew(node.name, ["all"] if len(names) == len(known) else names)
 
-    def _kubelets(self, seen: Seen, decided: Plan) -> None:
+    def _kubelets(self, seen: Seen, decided: Plan, controller: str) -> None:
         """Restart the control plane's kubelet first, because static pods need it. Workers get their client certificates later, from the API."""
         for node in seen.nodes:
             client = node.controls and node.name in decided.clients
             if client or node.name in decided.kubelets:
-                with self._timed("kubelet", node.name):
+                with self._kubelet_restart(controller, node.name):
                     if client:
                         self._steps.renew_client(node.name)
                     self._steps.restart_kubelet(node.name, anew=node.name in decided.serving)
 
-    def _workers(self, seen: Seen, decided: Plan) -> None:
-        controller = next(node.name for node in seen.nodes if node.controls)
+    def _workers(self, seen: Seen, decided: Plan, controller: str) -> None:
         for node in seen.nodes:
             if node.name in decided.clients and not node.controls:
-                with self._timed("kubelet", node.name):
+                with self._kubelet_restart(controller, node.name):
                     self._steps.join_again(controller, node.name)
 
     def _restart(self, node: Node, names: tuple[str, ...]) -> None:
@@ -165,6 +165,18 @@ class Renewal:
             if pod.name in names:
                 with self._timed(pod.name, node.name):
                     self._steps.restart(node.name, pod)
+
+    @contextmanager
+    def _kubelet_restart(self, controller: str, node: str) -> Iterator[None]:
+        """Wait for the node's pods afterwards. Else the next node takes the last replica, or the API stops before it has learnt that they are back."""
+        with self._timed("kubelet", node):
+            served = reprobing.serving(self._engine, controller, node)
+            yield
+            briefly = replace(self._steps, timeout=min(self._steps.timeout, _PODS_SECONDS))
+            try:
+                briefly.until(lambda: (None, reprobing.missing(self._engine, controller, node, served)), f"node {node}")
+            except NotReady as error:  # a sick pod must not let the certificates expire
+                self._progress(f"cluster {self._request.name}: going on, although {'; '.join(error.facts['missing'])}")
 
     @contextmanager
     def _timed(self, name: str, node: str) -> Iterator[None]:

@@ -50,6 +50,10 @@ def restarts(cluster: nodes.Cluster) -> list[str]:
     return [line.removesuffix(" ends") for line in cluster.log if line.endswith(" ends")]
 
 
+def kubelet(node: str) -> list[str]:
+    return [f"kubelet of {node} restarts", f"pod on {node} is ready"]
+
+
 def files(folder: Path) -> dict[str, bytes]:
     return {str(path.relative_to(folder)): path.read_bytes() for path in sorted(folder.rglob("*")) if path.is_file()}
 
@@ -138,7 +142,7 @@ def test_only_what_is_due_is_renewed_and_only_who_holds_it_is_restarted(cluster:
     cluster.begin(FRESH)
     result = run(cluster)
     assert result.renewed == [f"kube-scheduler on {CONTROLLER}"]
-    assert cluster.log == ["kubeadm renews scheduler.conf", f"kubelet of {CONTROLLER} restarts", "kube-scheduler ends"]
+    assert cluster.log == ["kubeadm renews scheduler.conf", *kubelet(CONTROLLER), "kube-scheduler ends"]
     assert not run(cluster).changed
 
 
@@ -148,7 +152,7 @@ def test_only_what_is_due_is_renewed_and_only_who_holds_it_is_restarted(cluster:
 def test_all_is_renewed_one_after_another_and_served(cluster: nodes.Cluster) -> None:
     before = run(cluster, "none")
     result = run(cluster, "all")
-    assert cluster.log[0:3] == ["kubeadm renews all", f"kubelet of {CONTROLLER} restarts", f"kubelet of {WORKER} restarts"]
+    assert cluster.log[0:5] == ["kubeadm renews all", *kubelet(CONTROLLER), *kubelet(WORKER)]
     assert restarts(cluster) == KEEPING
     assert len(result.renewed) == len(nodes.KUBEADM) + 2
     serials = {row["before"]["serial"] for row in before.certificates if row["renewed"] is False and "authority" not in row["name"]}
@@ -228,7 +232,7 @@ def test_etcd_that_reads_its_files_for_each_client_goes_on(cluster: nodes.Cluste
 def test_a_kubelet_that_serves_an_older_certificate_is_restarted(cluster: nodes.Cluster) -> None:
     (cluster.root / WORKER / nodes.PORTS[10250]).write_bytes(nodes.issued(cluster.root, "newer").pem)
     assert [(row["name"], row["node"]) for row in run(cluster).restarted] == [("kubelet", WORKER)]
-    assert cluster.log == [f"kubelet of {WORKER} restarts"]
+    assert cluster.log == kubelet(WORKER)
     assert not run(cluster).changed
 
 
@@ -292,6 +296,14 @@ def test_a_component_that_does_not_come_back_is_named_with_its_last_lines(cluste
     assert run(cluster).changed
     assert restarts(cluster) == KEEPING
     assert not run(cluster).changed
+
+
+@pytest.mark.parametrize(("part", "told"), [("pod", 2), ("api", 0)])
+def test_a_renewal_goes_on_without_a_pod_or_the_list_of_pods(cluster: nodes.Cluster, part: str, told: int) -> None:
+    said: list[str] = []
+    cluster.broken(**{part: "does not answer"})
+    assert len(run(cluster, "all", progress=said.append).renewed) == len(nodes.KUBEADM) + 2
+    assert said.count("cluster c: going on, although pod shop/web is not ready again") == told
 
 
 def test_what_is_not_well_is_said(cluster: nodes.Cluster) -> None:
