@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._kind.engine import Engine
-from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 
 _PODS = 'kubectl get pods --all-namespaces --field-selector "spec.nodeName=$1" --output json'
 _COUNTS = 'kubectl get --raw "/api/v1/nodes/$1/proxy/metrics/probes"'
@@ -62,4 +62,4 @@ def _ready(pod: Pod) -> bool:
 
 
 def _pods(engine: Engine, controller: str, node: str) -> list[Pod]:
-    return list(read_json(engine.kubectl(controller, f"listing the pods of {node}", _PODS, node), "the output of kubectl", KEPT)["items"])
+    return list(read_json(engine.kubectl(controller, f"listing the pods of {node}", _PODS, node), "the output of kubectl")["items"])
