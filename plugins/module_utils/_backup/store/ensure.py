@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -17,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets.opti
 from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import FOLDER, NAME, Bucket, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, bucket, folder, identity, keys, places, store
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Label, Memory, Store
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 
@@ -107,10 +108,11 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
     if others := [name for name in present if not name.startswith(".") and name not in ("lost+found", store.WRAPPED)]:
         raise Conflict(f"{given.settings.store.location} is no backup store, and has files such as {others[0]!r}: name a new folder in {NAME}.store.path")
     place.check_room(0)
-    if people and (label is None or people != label.recipients):
-        keys.wrap("trial", people, progress)
+    password = store.password(given, place, label, progress) if label else ""
+    if label is None or people != label.recipients or not people:
+        _try_keys(given, people or _copied(given, label, progress), progress)
     warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
-    return Plan(given, place, memory, label, store.password(given, place, label, progress) if label else "", people, options, warnings)
+    return Plan(given, place, memory, label, password, people, options, warnings)
 
 
 def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progress: Progress) -> Result:
@@ -165,8 +167,29 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, lis
     elif given.state_dir and any(where.path.is_relative_to(each.resolve()) for each in (Path(given.state_dir), given.project_dir / ".slipway")):
         raise InvalidInput(f"{NAME}.store.path is among the files of an environment, which are deleted with it: name a folder outside, or leave path out")
     elif not given.settings.recipients:
-        return {keys.GENERATED: [keys.public(where.key_file, progress)]} if where.key_file.exists() else {}
+        return {keys.GENERATED: keys.public(where.key_file, progress)} if where.key_file.exists() else {}
     return keys.recipients(given.settings.recipients)
+
+
+def _copied(given: Given, label: Label | None, progress: Progress) -> dict[str, list[str]]:
+    """Return the generated key as a recipient if the run was given a copy of it."""
+    earlier = label.recipients.get(keys.GENERATED) if label and given.key else None
+    found = keys.public(Path(given.key).expanduser(), progress) if earlier else []
+    return {keys.GENERATED: found} if earlier and set(earlier) <= set(found) else {}
+
+
+def _try_keys(given: Given, people: Mapping[str, list[str]], progress: Progress) -> None:
+    """Check the next recipients. The run's own key must be among them: its later steps open the store with it, and its owner relies on it."""
+    trial, where = keys.wrap("trial", people, progress) if people else None, given.settings.store
+    if not given.key or (not people and isinstance(where, Bucket)):
+        return
+    with suppress(Denied):
+        if trial and keys.unwrap(trial, Path(given.key).expanduser(), where.location, people, progress):
+            return
+    keep = f"list its public half in {NAME}.recipients"
+    if isinstance(where, Folder) and not given.settings.recipients:
+        keep = f"copy it to {where.key_file} if it is the generated key, or {keep}"
+    raise Denied(f"after this run, the key {given.key} would not open the backup store {where.location}: {keep}. Else give another key, or none")
 
 
 def _check_bucket(given: Given, where: Bucket) -> None:
@@ -215,18 +238,17 @@ def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[
 
 def _put_key(made: Store, where: Folder, label: Label | None, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
     """Put a key beside the store. If the run was given a copy of the generated one, take that: a new key would lock out the rest of the run."""
-    copy, earlier = Path(made.given.key).expanduser(), label.recipients.get(keys.GENERATED) if label and made.given.key else None
-    kept = earlier if earlier and earlier == [keys.public(copy, made.progress)] else []
+    kept = _copied(made.given, label, made.progress)
     changes = [f"copy the key to {where.key_file}" if kept else f"generate the key {where.key_file}"]
     if check_mode:
-        return {keys.GENERATED: kept}, changes
+        return kept or {keys.GENERATED: []}, changes
     with places.InFolder(where).told("written"):
         _keep_from_git(where.key_file, made.given.project_dir)
         if kept:
-            keys.copy(copy, where.key_file)
+            keys.copy(Path(made.given.key).expanduser(), where.key_file)
         else:
             keys.generate(where.key_file, made.progress)
-    return {keys.GENERATED: [keys.public(where.key_file, made.progress)]}, changes
+    return {keys.GENERATED: keys.public(where.key_file, made.progress)}, changes
 
 
 def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
@@ -246,9 +268,11 @@ def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) ->
     memory, where, before = planned.memory, made.given.settings.store, planned.label.recipients if planned.label else {}
     if gone := sorted(set(before) - {*people, keys.GENERATED}):
         yield f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"
-    if keys.GENERATED in before and keys.GENERATED not in people:
+    lost = set(before.get(keys.GENERATED, ())).difference(*people.values())
+    unknown = planned.label and not before and not planned.people  # the key is gone, and so is the list of recipients
+    if lost and keys.GENERATED not in people:
         yield f"the generated key no longer opens the backup store: from now on, use {keys.whose(people)}"
-    elif keys.GENERATED in before and isinstance(where, Folder) and before[keys.GENERATED] != people[keys.GENERATED]:
+    elif (lost or unknown) and isinstance(where, Folder):
         yield (
             f"the key of the backup store has changed, and only {where.key_file} opens it now:"
             " keep a copy of it, or put the earlier key in its place and run site.yml again"

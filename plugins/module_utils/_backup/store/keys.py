@@ -68,12 +68,12 @@ def copy(file: Path, to: Path) -> None:
     _files.write(to, _text(file, "key"))
 
 
-def public(file: Path, progress: Progress) -> str:
-    """Return the public half of a generated key."""
+def public(file: Path, progress: Progress) -> list[str]:
+    """Return the public half of a generated key, and of others in its file."""
     done = _command.run([_program("age-keygen", progress), "-y"], stdin=_text(file, "the generated key").encode(), deadline=_SECONDS, check=False)
     if done.status:
         raise InvalidInput(f"{file} is in the place of the store's generated key, but is no key of age: move it away, or name another folder")
-    return done.stdout.strip()
+    return done.stdout.split()
 
 
 def wrap(password: str, people: Mapping[str, list[str]], progress: Progress) -> bytes:

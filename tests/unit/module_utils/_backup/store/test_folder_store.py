@@ -16,7 +16,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils import _files
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, folder, store
+from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access, ensure, folder, keys, store
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, InvalidInput, NotFound, SlipwayError
 from support import backup_store
@@ -234,6 +234,40 @@ def test_a_rebuild_with_a_copy_of_the_generated_key_keeps_that_key(site: Site, e
     assert (site.ensure(check_mode=True, key=str(copy)).warnings, key.exists()) == ([], False)
     assert site.ensure(key=str(copy)).warnings == []
     assert (key.stat().st_mode & 0o777, site.ensure().changed, site.opened(key=str(copy)).password) == (0o600, False, password)
+
+
+@pytest.mark.parametrize("seed", range(24))
+def test_a_run_never_locks_out_the_key_that_it_was_given(site: Site, seed: int) -> None:
+    chance, key, copy = random.Random(seed), Path(f"{root(site)}.key"), site.project / "copy"
+    site.ensure()
+    keys.generate(copy, quiet)
+    copy.write_text(copy.read_text() * chance.randint(0, 1) + key.read_text())
+    site.person("ada")
+    events = {
+        "key lost": key.unlink,
+        "key replaced": lambda: keys.generate(key, quiet),
+        "label lost": (root(site) / "store.json").unlink,
+        "cluster lost": site.lose_cluster,
+        "recipients": lambda: site.settings.update(recipients=["ada.pub"]),
+        "new place": lambda: site.settings.update(store={"path": "disk"}),
+    }
+    happened = chance.sample(sorted(events), chance.randint(1, 2))
+    for name in happened:
+        events[name]()
+    recognised = key.read_text() in copy.read_text() if key.exists() else "label lost" not in happened
+    if not recognised or {"recipients", "new place"} & {*happened}:
+        refused(site, Denied, "after this run, the key .*copy would not open", key=str(copy))
+    else:
+        assert site.ensure(key=str(copy)).warnings == []
+        assert site.opened(key=str(copy)).password
+        assert not site.ensure(key=str(copy)).changed
+
+
+def test_a_new_key_is_named_even_if_the_list_of_recipients_is_lost(site: Site) -> None:
+    site.ensure()
+    Path(f"{root(site)}.key").unlink()
+    (root(site) / "store.json").unlink()
+    assert "the key of the backup store has changed" in site.ensure().warnings[0]
 
 
 def test_the_first_recipient_takes_the_place_of_the_generated_key(site: Site) -> None:
