@@ -109,7 +109,7 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
         raise Conflict(f"{given.settings.store.location} is no backup store, and has files such as {others[0]!r}: name a new folder in {NAME}.store.path")
     place.check_room(0)
     password = store.password(given, place, label, progress) if label else ""
-    if label is None or people != label.recipients or not people:
+    if given.key or label is None or people != label.recipients:
         _try_keys(given, people or _copied(given, label, progress), progress)
     warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
     return Plan(given, place, memory, label, password, people, options, warnings)
@@ -266,13 +266,14 @@ def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tupl
 def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) -> Iterator[str]:
     """Name each person, key, place and history that counted before this run, and no longer does."""
     memory, where, before = planned.memory, made.given.settings.store, planned.label.recipients if planned.label else {}
-    if gone := sorted(set(before) - {*people, keys.GENERATED}):
-        yield f"{', '.join(gone)} may have kept the password of the backup store; only a new store has a new one (docs/backups.md)"
-    lost = set(before.get(keys.GENERATED, ())).difference(*people.values())
-    unknown = planned.label and not before and not planned.people  # the key is gone, and so is the list of recipients
-    if lost and keys.GENERATED not in people:
+    lost = {name for name, each in before.items() if set(each).difference(*people.values())}
+    if planned.label and not before:
+        yield f"{store.LABEL} of the backup store was lost, so its earlier recipients are unknown: from now on, use {keys.whose(people)}"
+    if gone := sorted(lost - {keys.GENERATED}):
+        yield f"{', '.join(gone)} may have kept the password of the backup store, which their earlier key no longer opens; only a new store has a new one"
+    if keys.GENERATED in lost and keys.GENERATED not in people:
         yield f"the generated key no longer opens the backup store: from now on, use {keys.whose(people)}"
-    elif (lost or unknown) and isinstance(where, Folder):
+    elif keys.GENERATED in lost and isinstance(where, Folder):
         yield (
             f"the key of the backup store has changed, and only {where.key_file} opens it now:"
             " keep a copy of it, or put the earlier key in its place and run site.yml again"

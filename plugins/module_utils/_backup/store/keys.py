@@ -99,10 +99,10 @@ def unwrap(wrapped: bytes, key: Path, location: str, people: Iterable[str], prog
     if "passphrase" in done.stderr:
         raise InvalidInput(f"key: {key} has a passphrase, for which a playbook can't ask: pass an unlocked copy, as docs/backups.md shows")
     if re.search("no identity matched|incorrect identity", done.stderr):
-        raise Denied(f"the key {key} does not open the backup store {location}: use {whose(people)}")
+        raise Denied(f"the key {key} does not open the backup store {location}: use {whose(people)}, or no key while the environment stands")
     if re.search(r"error: reading|identit", done.stderr):
         raise InvalidInput(f"key: {key} is damaged, or of a type that age does not know: use a key of age, or of SSH with Ed25519 or RSA")
-    raise Conflict(f"the wrapped password of the backup store {location} is damaged: run site.yml on the environment, which writes it again")
+    raise Conflict(f"the wrapped password of the backup store {location} is damaged: run site.yml on the environment without a key, which writes it again")
 
 
 def _text(file: Path, where: str) -> str:

@@ -249,10 +249,10 @@ def password(given: Given, place: places.Place, label: Label, progress: Progress
         )
     wrapped = place.read(WRAPPED)
     if wrapped is None:
-        raise Conflict(f"the backup store {store.location} lacks {WRAPPED}: run site.yml on the environment, which writes it again")
+        raise Conflict(f"the backup store {store.location} lacks {WRAPPED}: run site.yml on the environment without a key, which writes it again")
     unwrapped = keys.unwrap(wrapped, key, store.location, label.recipients, progress)
     if keys.id_of(unwrapped) != label.id:
-        raise Conflict(f"{WRAPPED} in {store.location} belongs to another store: run site.yml on the environment, which writes it again")
+        raise Conflict(f"{WRAPPED} in {store.location} belongs to another store: run site.yml on the environment without a key, which writes it again")
     return unwrapped
 
 

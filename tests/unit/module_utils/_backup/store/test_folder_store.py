@@ -258,16 +258,29 @@ def test_a_run_never_locks_out_the_key_that_it_was_given(site: Site, seed: int) 
     if not recognised or {"recipients", "new place"} & {*happened}:
         refused(site, Denied, "after this run, the key .*copy would not open", key=str(copy))
     else:
-        assert site.ensure(key=str(copy)).warnings == []
+        assert len(site.ensure(key=str(copy)).warnings) == happened.count("label lost")
         assert site.opened(key=str(copy)).password
         assert not site.ensure(key=str(copy)).changed
 
 
-def test_a_new_key_is_named_even_if_the_list_of_recipients_is_lost(site: Site) -> None:
+def test_a_run_says_that_the_list_of_recipients_was_lost(site: Site) -> None:
     site.ensure()
-    Path(f"{root(site)}.key").unlink()
     (root(site) / "store.json").unlink()
-    assert "the key of the backup store has changed" in site.ensure().warnings[0]
+    assert "its earlier recipients are unknown" in site.ensure().warnings[0]
+
+
+def test_keys_count_and_not_the_names_of_their_files(site: Site) -> None:
+    earlier = shutil.copy(site.person("ada"), site.project / "earlier")
+    site.settings = {"recipients": ["ada.pub"]}
+    site.ensure()
+    wrapped = (root(site) / "password.age").read_bytes()
+    site.person("ada")
+    assert "their earlier key no longer opens" in site.ensure().warnings[0]
+    (site.project / "ada.pub").rename(site.project / "ada.ssh.pub")
+    site.settings = {"recipients": ["ada.ssh.pub"]}
+    assert site.ensure().warnings == []
+    (root(site) / "password.age").write_bytes(wrapped)
+    refused(site, Denied, "after this run", key=str(earlier))
 
 
 def test_the_first_recipient_takes_the_place_of_the_generated_key(site: Site) -> None:
