@@ -202,7 +202,7 @@ suites:
       - tests/unit/roles/test_log_agent.py
       - tests/unit/roles/test_observability.py
       - tests/unit/roles/test_otlp.py
-    cost: 55
+    cost: 68 # measured
     fresh: 250
   go-agents:
     command: pytest -q --numprocesses=0 tests/unit/roles/test_go_programs.py -k "agents or kubestate"
@@ -219,22 +219,22 @@ suites:
     fresh: 40
 
   # --- roles, with their deep checks
-  amqp: {scenario: amqp, cost: 180}
-  backup: {scenario: backup, cost: 80}
+  amqp: {scenario: amqp, cost: 90} # measured
+  backup: {scenario: backup, cost: 20} # measured
   charts: {scenario: charts, cost: 28} # measured
   eks: {scenario: eks, cost: 44} # measured
   image: {scenario: image, cost: 111} # measured
   ingress: {scenario: ingress, cost: 225} # measured
   ingress_aws: {scenario: ingress_aws, cost: 81} # measured
   mysql: {scenario: mysql, cost: 42} # measured
-  observability: {scenario: observability, cost: 200, fresh: 400} # compiles metrics-server
+  observability: {scenario: observability, cost: 54, fresh: 400} # measured; compiles metrics-server
   postgres: {scenario: postgres, cost: 195} # measured
   postgres_aws: {scenario: postgres_aws, cost: 72} # measured
   redis: {scenario: redis, cost: 24} # measured
   registry: {scenario: registry, cost: 34} # measured
   registry_aws: {scenario: registry_aws, cost: 37} # measured
   release: {scenario: release, cost: 142} # measured
-  s3: {scenario: s3, cost: 80, fresh: 300} # compiles the server
+  s3: {scenario: s3, cost: 49, fresh: 300} # measured; compiles the server
   secrets: {scenario: secrets, cost: 41} # measured
   secrets_aws: {scenario: secrets_aws, cost: 37} # measured
   kind-packages:
@@ -276,7 +276,7 @@ suites:
     cleanup: pytest -q --numprocesses=0 tests/walkthrough -k Remove
     runs: [examples/tally, slipway] # the page's commands
     reads: [docs/walkthrough.md]
-    cost: 300
+    cost: 219 # measured
   rehearsal-prod:
     # These tests are consecutive steps in the same environment, so they stop at the first failure.
     command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal -k "not test_a_new_prod"
@@ -298,7 +298,7 @@ suites:
   checkov:
     command: pytest -q --numprocesses=0 tests/checkov
     reads: [examples/*/score.yaml]
-    cost: 25
+    cost: 5 # measured
     fresh: 40
   pages:
     command: make page-test
