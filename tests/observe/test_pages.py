@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import re
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -97,10 +98,13 @@ def test_the_start_page_shows_an_outage_and_leads_to_its_traces(world: World, ta
                 tab.check_look(scheme)
         assert "rollback.yml" in page.text("#alerts"), "the runbook is there"
     finally:
+        back = int(time.time())
         world.kubectl("scale", f"--namespace={world.namespace}", "deployment/hello", "--replicas=2")
         tab.emulate()
     page.follow("Dashboard of hello", "req/s")
     tab.picture(PICTURES / "start-dashboard.png", whole=True)
+    # The page reads only the newest lines, and only once.
+    until(lambda: "hello" in world.page("/select/logsql/query", query='"readiness ok"', start=str(back)), 120, "the new pods have logged")
     page.follow("Logs of hello", "readiness ok")
     page.follow("Slowest traces of hello", "gateway, hello")
     tab.picture(PICTURES / "start-traces.png")
