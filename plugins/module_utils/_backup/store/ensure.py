@@ -183,13 +183,14 @@ def _try_keys(given: Given, people: Mapping[str, list[str]], progress: Progress)
     trial, where = keys.wrap("trial", people, progress) if people else None, given.settings.store
     if not given.key or (not people and isinstance(where, Bucket)):
         return
+    key = keys.key_file(given.key)
     with suppress(Denied):
-        if trial and keys.unwrap(trial, Path(given.key).expanduser(), where.location, people, progress):
+        if trial and keys.unwrap(trial, key, where.location, people, progress):
             return
     keep = f"list its public half in {NAME}.recipients"
     if isinstance(where, Folder) and not given.settings.recipients:
         keep = f"copy it to {where.key_file} if it is the generated key, or {keep}"
-    raise Denied(f"after this run, the key {given.key} would not open the backup store {where.location}: {keep}. Else give another key, or none")
+    raise Denied(f"after this run, the key {key} would not open the backup store {where.location}: {keep}. Else give another key, or none")
 
 
 def _check_bucket(given: Given, where: Bucket) -> None:

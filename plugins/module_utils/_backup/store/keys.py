@@ -64,6 +64,12 @@ def generate(file: Path, progress: Progress) -> None:
     _files.write(file, _command.run([_program("age-keygen", progress)], deadline=_SECONDS).stdout)
 
 
+def key_file(given: str) -> Path:
+    """Return the file of a run's key. Messages may name it only after this check: the value may be the key itself."""
+    _text(file := Path(given).expanduser(), "key")
+    return file
+
+
 def copy(file: Path, to: Path) -> None:
     _files.write(to, _text(file, "key"))
 

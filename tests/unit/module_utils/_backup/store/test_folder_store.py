@@ -263,6 +263,12 @@ def test_a_run_never_locks_out_the_key_that_it_was_given(site: Site, seed: int) 
         assert not site.ensure(key=str(copy)).changed
 
 
+def test_a_first_run_never_shows_a_key_that_was_given_in_place_of_its_file(site: Site) -> None:
+    with pytest.raises(SlipwayError) as caught:
+        site.ensure(key="AGE-SECRET-KEY-1" + "Q" * 58)
+    assert "QQQQ" not in caught.value.message
+
+
 def test_a_run_says_that_the_list_of_recipients_was_lost(site: Site) -> None:
     site.ensure()
     (root(site) / "store.json").unlink()
