@@ -9,18 +9,17 @@ ready pod in the API proves nothing by itself. The kubelet's count of probes doe
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from collections.abc import Collection, Iterable
 
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.ready import conditions
 from ansible_collections.slipway.platform.plugins.module_utils._kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 
 _PODS = 'kubectl get pods --all-namespaces --field-selector "spec.nodeName=$1" --output json'
 _COUNTS = 'kubectl get --raw "/api/v1/nodes/$1/proxy/metrics/probes"'
 _PASSED = re.compile(r'^prober_probe_total\{container="([^"]+)",.*pod_uid="([^"]+)",probe_type="Readiness",result="successful"\} [1-9]', re.MULTILINE)
-
-Pod = Mapping[str, Any]
 
 
 def serving(engine: Engine, controller: str, node: str) -> set[str]:
@@ -43,7 +42,7 @@ def missing(engine: Engine, controller: str, node: str, served: Collection[str])
         return [error.message]
 
 
-def behind(pods: Iterable[Pod], served: Collection[str], counts: str) -> list[str]:
+def behind(pods: Iterable[Object], served: Collection[str], counts: str) -> list[str]:
     """``counts``: the kubelet's metrics of probes. Pods that end don't count, nor do static pods, which no Service selects."""
     passed, lines = set(_PASSED.findall(counts)), []
     for pod in pods:
@@ -57,9 +56,9 @@ def behind(pods: Iterable[Pod], served: Collection[str], counts: str) -> list[st
     return lines
 
 
-def _ready(pod: Pod) -> bool:
-    return any((each["type"], each["status"]) == ("Ready", "True") for each in pod["status"].get("conditions", ()))
+def _ready(pod: Object) -> bool:
+    return conditions(pod).get("Ready", {}).get("status") == "True"
 
 
-def _pods(engine: Engine, controller: str, node: str) -> list[Pod]:
+def _pods(engine: Engine, controller: str, node: str) -> list[Object]:
     return list(read_json(engine.kubectl(controller, f"listing the pods of {node}", _PODS, node), "the output of kubectl")["items"])
