@@ -174,7 +174,7 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, lis
 def _copied(given: Given, label: Label | None, progress: Progress) -> dict[str, list[str]]:
     """Return the generated key as a recipient if the run was given a copy of it."""
     earlier = label.recipients.get(keys.GENERATED) if label and given.key else None
-    found = keys.public(Path(given.key).expanduser(), progress) if earlier else []
+    found = keys.public(keys.key_file(given.key), progress) if earlier else []
     return {keys.GENERATED: found} if earlier and set(earlier) <= set(found) else {}
 
 
@@ -246,7 +246,7 @@ def _put_key(made: Store, where: Folder, label: Label | None, check_mode: bool) 
     with places.InFolder(where).told("written"):
         _keep_from_git(where.key_file, made.given.project_dir)
         if kept:
-            keys.copy(Path(made.given.key).expanduser(), where.key_file)
+            keys.copy(keys.key_file(made.given.key), where.key_file)
         else:
             keys.generate(where.key_file, made.progress)
     return {keys.GENERATED: keys.public(where.key_file, made.progress)}, changes

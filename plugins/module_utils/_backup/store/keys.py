@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import hmac
+import os
 import re
 import secrets
 import tempfile
@@ -24,6 +25,8 @@ GENERATED = "generated"
 _SECONDS = 60.0
 _PUBLIC = re.compile(r"(age1[0-9a-z]{50,}|ssh-(?:ed25519|rsa) [A-Za-z0-9+/=]+)(?: .*)?")
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-----")
+_ENCODED = re.compile(r"[A-Za-z0-9+/]{56}")
+"""A key without its markers, or in base64, as CI systems store it. Few paths have so long a run without a dot or a dash."""
 
 
 def new_password() -> str:
@@ -66,7 +69,7 @@ def generate(file: Path, progress: Progress) -> None:
 
 def key_file(given: str) -> Path:
     """Return the file of a run's key. Messages may name it only after this check: the value may be the key itself."""
-    _text(file := Path(given).expanduser(), "key")
+    _text(file := Path(os.path.expanduser(given)), "key")  # noqa: PTH111  # Path's own raises for an unknown user
     return file
 
 
@@ -117,7 +120,7 @@ def _text(file: Path, where: str) -> str:
             raise InvalidInput(f"{where}: {file} is a folder or a pipe: name a file")
         return read_text(file, CREDENTIALS, "replace")
     except OSError as error:
-        shown = "its value, which must be the name of a file," if _PRIVATE.search(str(file)) else file
+        shown = "its value, which must be the name of a file," if _PRIVATE.search(str(file)) or _ENCODED.search(str(file)) else file
         raise InvalidInput(f"{where}: {shown} can't be read: {error.strerror}") from None
 
 

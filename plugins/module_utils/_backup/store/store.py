@@ -241,7 +241,7 @@ def password(given: Given, place: places.Place, label: Label, progress: Progress
     if kept and keys.id_of(kept) == label.id:
         return kept
     generated = store.key_file if isinstance(store, Folder) and store.key_file.exists() else None
-    key = Path(given.key).expanduser() if given.key else generated
+    key = keys.key_file(given.key) if given.key else generated
     if key is None:
         lost = ". If it is lost, move the store away to start without its backups" if keys.GENERATED in label.recipients else ""
         raise Denied(

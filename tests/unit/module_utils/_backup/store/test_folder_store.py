@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import base64
 import itertools
 import random
 import shutil
@@ -263,10 +264,20 @@ def test_a_run_never_locks_out_the_key_that_it_was_given(site: Site, seed: int) 
         assert not site.ensure(key=str(copy)).changed
 
 
-def test_a_first_run_never_shows_a_key_that_was_given_in_place_of_its_file(site: Site) -> None:
-    with pytest.raises(SlipwayError) as caught:
-        site.ensure(key="AGE-SECRET-KEY-1" + "Q" * 58)
-    assert "QQQQ" not in caught.value.message
+@pytest.mark.parametrize("option", ["key", "recipients"])
+def test_a_key_that_was_given_in_place_of_its_file_is_never_shown(site: Site, option: str) -> None:
+    chance = random.Random(option)
+    age = "AGE-SECRET-KEY-1" + "".join(chance.choices("QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7L", k=58))
+    body = base64.encodebytes(chance.randbytes(300)).decode()
+    for text in (age, age.lower(), base64.b64encode(age.encode()).decode(), body, body.replace("\n", "")):
+        with pytest.raises(InvalidInput) as caught:
+            site.ensure(**{"key": text} if option == "key" else {"settings": {**site.settings, "recipients": [text]}})
+        assert text[20:40] not in caught.value.message
+
+
+def test_a_key_in_the_home_of_an_unknown_user_is_refused(site: Site) -> None:
+    with pytest.raises(InvalidInput, match=r"key: ~keys/ada\.age can't be read"):
+        site.ensure(key="~keys/ada.age")
 
 
 def test_a_run_says_that_the_list_of_recipients_was_lost(site: Site) -> None:
