@@ -24,6 +24,7 @@ import yaml
 from neighbours.world import HERE, World
 from support import actions, pki
 from support.playbooks import ansible_playbook
+from support.waiting import until
 
 pytestmark = pytest.mark.in_order
 API, SHOP = "gateway.networking.k8s.io/v1", "shop-guest"
@@ -67,6 +68,12 @@ class Guest:
             response = connection.getresponse()
             response.read()
         return response
+
+    def cookie(self) -> str:
+        """Return the name of the cookie that a new user gets, who must be served."""
+        response = self.get("shop", "/livez")
+        assert response.status == 200
+        return response.getheader("Set-Cookie", "").partition("=")[0]
 
     def versions(self) -> list[str]:
         pods = [each["spec"]["template"]["spec"] for each in self.world.find("apps/v1", "Deployment", SHOP)]
@@ -202,7 +209,8 @@ def test_a_canary_is_divided_by_the_gateway_and_judged_by_its_queries(guest: Gue
     guest.describe("version-2", canary(min=1))
     guest.run("site.yml", "--tags", "release", status=75, release_patience=1)
     assert guest.versions() == ["version-1", "version-2"]
-    assert {guest.get("shop", "/livez").getheader("Set-Cookie", "").partition("=")[0] for _ in range(40)} == {"slipway-old-shop", "slipway-new-shop"}
+    until(guest.cookie, 10, "the gateway, which takes up a change every 2 s at most, divides the users")
+    assert {guest.cookie() for _ in range(40)} == {"slipway-old-shop", "slipway-new-shop"}
     guest.run("playbooks/rollout.yml")
     assert guest.versions() == ["version-2"]
 
