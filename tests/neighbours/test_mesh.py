@@ -146,7 +146,9 @@ def test_the_second_run_changes_nothing(world, on):
 def test_verify_and_the_audit_prove_it(world, on):
     world.succeed("playbooks/verify.yml", rollout=False, **on)
     for service in ("hello", "herald"):
-        assert [record(world, service, check)["verdict"] for check in ("mesh", "network", "observability")] == ["PASS"] * 3
+        for check in ("mesh", "network", "observability"):
+            found = record(world, service, check)
+            assert found["verdict"] == "PASS", f"{service}, {check}: {found['reason']}"
         seen = record(world, service, "mesh")["seen"]
         assert seen["identity"] == f"spiffe://cluster.local/ns/hello/sa/{service}"
         assert (seen["admitted"], seen["exempt"], seen["plain"], seen["forbidden"]) == ([8080, 9090], [], [], [])
