@@ -54,14 +54,13 @@ def check(
     used = f'count(container_memory_working_set_bytes{{namespace="{subject.namespace}",pod=~"{"|".join(pods)}"}})'
     counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else metrics.value(counter) >= before + answered, COUNTED_SECONDS, 1.0)
     logged = cluster.wait(lambda: lines.has_word(word), LOGGED_SECONDS, 1.0) if lines else None
-    own = [target for target in result["targets"] if (target["job"], target["namespace"]) == (subject.service, subject.namespace)]
     seen = judge.Observed(
         requests=answered,
         counted_after=counted,
         logged_after=logged,
         has_logs=logged is not None or lines.has_pods(pods) if lines else None,
         invented=lines.has_word(f"verify-{secrets.token_hex(12)}") if lines else False,
-        down=tuple(f"port {target['port']}" for target in own if metrics.value(target["query"]) < target["least"]),
+        down=_down(cluster, metrics, subject, result["targets"]),
         balanced=balanced,
     )
     judgement = judge.observed(seen)
@@ -78,6 +77,16 @@ def check(
 def is_balanced(result: Mapping[str, Any]) -> bool:
     """Tell whether a load balancer outside the cluster, or a team's own gateway, passes the requests. ``result``: that of the role observability."""
     return bool(result.get("balanced"))
+
+
+def _down(cluster: Cluster, metrics: Metrics, subject: Subject, targets: Sequence[Mapping[str, Any]]) -> tuple[str, ...]:
+    """Return the ports of the service whose metrics can't be read. After a release, its new pods must first be discovered and scraped."""
+    own = [target for target in targets if (target["job"], target["namespace"]) == (subject.service, subject.namespace)]
+
+    def down() -> tuple[str, ...]:
+        return tuple(f"port {target['port']}" for target in own if metrics.value(target["query"]) < target["least"])
+
+    return down() if cluster.wait(lambda: not down(), COUNTED_SECONDS, 1.0) is None else ()
 
 
 def _traced(cluster: Cluster, traces: Traces, trace: str, expected: set[str]) -> judge.Traced:

@@ -27,11 +27,12 @@ TARGET = {"job": "hello", "namespace": "hello", "port": 9090, "least": 2, "stage
 
 
 class World:
-    """The service hello with its pages. The gateway counts requests after ``delay`` seconds of the check's clock."""
+    """The service hello with its pages. The gateway counts requests after ``delay`` seconds of the check's clock, and its pods are up after ``scraped``."""
 
     def __init__(self, api: KubeApi, url: str, folder: Path) -> None:
         self.url, self.folder = url, folder
         self.now, self.delay, self.up, self.logs = 0.0, 10.0, 2, True
+        self.scraped = 0.0
         self.ids: list[str] = []
         self.counts, self.password = True, PASSWORD
         self.traces: dict[str, list[str]] = {}
@@ -51,7 +52,7 @@ class World:
 
     def answer(self, path: str, query: str) -> Any:
         if path == "/api/v1/query":
-            value = self.up if query == TARGET["query"] else len(self.ids) * (self.counts and self.now >= self.delay)
+            value = self.up * (self.now >= self.scraped) if query == TARGET["query"] else len(self.ids) * (self.counts and self.now >= self.delay)
             return {"data": {"result": [{"value": [0, str(value)]}] if value else []}}
         if path.startswith("/traces/api/traces/"):
             span = {"tags": [{"key": "db.system.name", "value": "postgresql"}]}
@@ -105,6 +106,13 @@ def test_requests_are_found_in_metrics_and_logs(world: World) -> None:
     assert record.seen["request_id"] == world.ids[0]
     assert "a trace has spans of gateway, hello, postgresql, store after 0 s" in record.reason
     assert record.seen["trace_id"][16:24] == "00000000", "every sampling rate selects it"
+
+
+@pytest.mark.parametrize("seconds", [11, 30, 50])
+def test_new_pods_get_the_time_until_their_first_scrape(world: World, seconds: int) -> None:
+    world.scraped = seconds
+    record = world.check()
+    assert (record.verdict, world.now) == (PASS, seconds), record.reason
 
 
 def test_an_environment_without_traces(world: World) -> None:
