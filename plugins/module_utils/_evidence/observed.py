@@ -44,15 +44,13 @@ def check(
     place = (result, cluster.client, ca_file)
     metrics, lines, traces = Metrics.of(*place), logs.of(*place), Traces.of(*place)
     assert metrics is not None
-    word, selector = f"verify-{secrets.token_hex(12)}", metrics.own(f'service="{subject.service}"')
-    counter = f"sum(traefik_router_requests_total{{{selector}}})"
-    before = metrics.value(counter)
+    word, before = f"verify-{secrets.token_hex(12)}", _counters(metrics, subject)
     # A gateway that traces only a share of the requests selects this one, because the second half of the id is low.
     trace = f"{secrets.token_hex(8)}{secrets.token_hex(4):0>16}"
     answered = send(Site(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
     pods, balanced = [pod["metadata"]["name"] for pod in subject.pods], is_balanced(result)
     used = f'count(container_memory_working_set_bytes{{namespace="{subject.namespace}",pod=~"{"|".join(pods)}"}})'
-    counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else metrics.value(counter) >= before + answered, COUNTED_SECONDS, 1.0)
+    counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else _growth(before, _counters(metrics, subject)) >= answered, COUNTED_SECONDS, 1.0)
     logged = cluster.wait(lambda: lines.has_word(word), LOGGED_SECONDS, 1.0) if lines else None
     seen = judge.Observed(
         requests=answered,
@@ -77,6 +75,17 @@ def check(
 def is_balanced(result: Mapping[str, Any]) -> bool:
     """Tell whether a load balancer outside the cluster, or a team's own gateway, passes the requests. ``result``: that of the role observability."""
     return bool(result.get("balanced"))
+
+
+def _counters(metrics: Metrics, subject: Subject) -> dict[str, float]:
+    """Return the gateway's counters of the service's requests, by their labels."""
+    selector = metrics.own(f'service="{subject.service}"')
+    return {str(sorted(labels.items())): value for labels, value in metrics.current(f"traefik_router_requests_total{{{selector}}}")}
+
+
+def _growth(before: Mapping[str, float], now: Mapping[str, float]) -> float:
+    """Compare each counter with itself: their sum falls when the series of a replaced gateway end. One that has fallen began again at zero."""
+    return sum(value - earlier if value >= (earlier := before.get(labels, 0.0)) else value for labels, value in now.items())
 
 
 def _down(cluster: Cluster, metrics: Metrics, subject: Subject, targets: Sequence[Mapping[str, Any]]) -> tuple[str, ...]:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import base64
 import json
+import random
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
@@ -33,6 +34,7 @@ class World:
         self.url, self.folder = url, folder
         self.now, self.delay, self.up, self.logs = 0.0, 10.0, 2, True
         self.scraped = 0.0
+        self.replaced: dict[str, tuple[int, int]] = {}  # earlier pods of the gateway: their count, and when their series ends
         self.ids: list[str] = []
         self.counts, self.password = True, PASSWORD
         self.traces: dict[str, list[str]] = {}
@@ -52,8 +54,13 @@ class World:
 
     def answer(self, path: str, query: str) -> Any:
         if path == "/api/v1/query":
-            value = self.up * (self.now >= self.scraped) if query == TARGET["query"] else len(self.ids) * (self.counts and self.now >= self.delay)
-            return {"data": {"result": [{"value": [0, str(value)]}] if value else []}}
+            pods = {pod: count for pod, (count, end) in self.replaced.items() if self.now < end}
+            pods["gateway"] = len(self.ids) * (self.counts and self.now >= self.delay)
+            if query == TARGET["query"]:
+                pods = {"": self.up * (self.now >= self.scraped)}
+            elif query.startswith("sum("):
+                pods = {"": sum(pods.values())}
+            return {"data": {"result": [{"metric": {"pod": pod}, "value": [0, str(value)]} for pod, value in pods.items() if value]}}
         if path.startswith("/traces/api/traces/"):
             span = {"tags": [{"key": "db.system.name", "value": "postgresql"}]}
             return {"data": [{"processes": {name: {"serviceName": name} for name in self.traces[path.rpartition("/")[2]]}, "spans": [span]}]}
@@ -113,6 +120,14 @@ def test_new_pods_get_the_time_until_their_first_scrape(world: World, seconds: i
     world.scraped = seconds
     record = world.check()
     assert (record.verdict, world.now) == (PASS, seconds), record.reason
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_counts_of_replaced_gateways_neither_hide_requests_nor_stand_for_them(world: World, seed: int) -> None:
+    chance = random.Random(seed)
+    world.replaced = {f"old-{number}": (chance.randint(1, 500), chance.randint(1, 9)) for number in range(seed + 1)}
+    world.counts = seed % 2 == 0
+    assert world.check().verdict == (PASS if world.counts else FAIL)
 
 
 def test_an_environment_without_traces(world: World) -> None:
