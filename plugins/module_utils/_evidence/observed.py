@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
@@ -26,6 +26,8 @@ _BALANCED = "; they were neither counted nor traced: Slipway gets no figures and
 REQUESTS = 20
 # Metrics are read every 15 seconds, and a query leaves out the last few.
 COUNTED_SECONDS = 60.0
+_REMEMBERED = "1h"
+"""A failed scrape ends a series. If it returns within this time, its earlier requests are not taken for new ones."""
 LOGGED_SECONDS = 30.0
 TRACED_SECONDS = 30.0
 # By default, SDKs of OpenTelemetry send spans every 5 seconds.
@@ -44,13 +46,13 @@ def check(
     place = (result, cluster.client, ca_file)
     metrics, lines, traces = Metrics.of(*place), logs.of(*place), Traces.of(*place)
     assert metrics is not None
-    word, before = f"verify-{secrets.token_hex(12)}", _counters(metrics, subject)
+    word, counter = f"verify-{secrets.token_hex(12)}", _counter(metrics, subject)
     # A gateway that traces only a share of the requests selects this one, because the second half of the id is low.
     trace = f"{secrets.token_hex(8)}{secrets.token_hex(4):0>16}"
     answered = send(Site(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
     pods, balanced = [pod["metadata"]["name"] for pod in subject.pods], is_balanced(result)
     used = f'count(container_memory_working_set_bytes{{namespace="{subject.namespace}",pod=~"{"|".join(pods)}"}})'
-    counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else _growth(before, _counters(metrics, subject)) >= answered, COUNTED_SECONDS, 1.0)
+    counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else counter() >= answered, COUNTED_SECONDS, 1.0)
     logged = cluster.wait(lambda: lines.has_word(word), LOGGED_SECONDS, 1.0) if lines else None
     seen = judge.Observed(
         requests=answered,
@@ -77,15 +79,28 @@ def is_balanced(result: Mapping[str, Any]) -> bool:
     return bool(result.get("balanced"))
 
 
-def _counters(metrics: Metrics, subject: Subject) -> dict[str, float]:
-    """Return the gateway's counters of the service's requests, by their labels."""
+def _counter(metrics: Metrics, subject: Subject) -> Callable[[], float]:
+    """Return a function that tells how many requests to the service the gateway has counted since this call.
+
+    Each series is compared with its own last value, because their sum falls when a gateway is replaced. One that is new or has fallen began at zero.
+    The query of rollouts does not fit: it leaves out a gateway that was not scraped before, and a new one may answer all of the check's requests.
+    """
     selector = metrics.own(f'service="{subject.service}"')
-    return {str(sorted(labels.items())): value for labels, value in metrics.current(f"traefik_router_requests_total{{{selector}}}")}
+    query = f"last_over_time(traefik_router_requests_total{{{selector}}}[{_REMEMBERED}])"
 
+    def read() -> dict[str, float]:
+        return {str(sorted(labels.items())): value for labels, value in metrics.current(query)}
 
-def _growth(before: Mapping[str, float], now: Mapping[str, float]) -> float:
-    """Compare each counter with itself: their sum falls when the series of a replaced gateway end. One that has fallen began again at zero."""
-    return sum(value - earlier if value >= (earlier := before.get(labels, 0.0)) else value for labels, value in now.items())
+    last, total = read(), 0.0
+
+    def counted() -> float:
+        nonlocal total
+        for labels, value in read().items():
+            earlier, last[labels] = last.get(labels, 0.0), value
+            total += value - earlier if value >= earlier else value
+        return total
+
+    return counted
 
 
 def _down(cluster: Cluster, metrics: Metrics, subject: Subject, targets: Sequence[Mapping[str, Any]]) -> tuple[str, ...]:

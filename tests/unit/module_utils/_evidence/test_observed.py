@@ -34,7 +34,7 @@ class World:
         self.url, self.folder = url, folder
         self.now, self.delay, self.up, self.logs = 0.0, 10.0, 2, True
         self.scraped = 0.0
-        self.replaced: dict[str, tuple[int, int]] = {}  # earlier pods of the gateway: their count, and when their series ends
+        self.others: dict[str, dict[int, int | None]] = {}  # other pods of the gateway: their count from each second on; None ends a series
         self.ids: list[str] = []
         self.counts, self.password = True, PASSWORD
         self.traces: dict[str, list[str]] = {}
@@ -52,14 +52,16 @@ class World:
     def sleep(self, seconds: float) -> None:
         self.now += seconds
 
+    def latest(self, samples: dict[int, int | None], past_ends: bool) -> int | None:
+        found = [count for second, count in samples.items() if second <= self.now and not (past_ends and count is None)]
+        return found[-1] if found else None
+
     def answer(self, path: str, query: str) -> Any:
         if path == "/api/v1/query":
-            pods = {pod: count for pod, (count, end) in self.replaced.items() if self.now < end}
+            pods = {pod: self.latest(samples, query.startswith("last_over_time(")) for pod, samples in self.others.items()}
             pods["gateway"] = len(self.ids) * (self.counts and self.now >= self.delay)
             if query == TARGET["query"]:
                 pods = {"": self.up * (self.now >= self.scraped)}
-            elif query.startswith("sum("):
-                pods = {"": sum(pods.values())}
             return {"data": {"result": [{"metric": {"pod": pod}, "value": [0, str(value)]} for pod, value in pods.items() if value]}}
         if path.startswith("/traces/api/traces/"):
             span = {"tags": [{"key": "db.system.name", "value": "postgresql"}]}
@@ -122,12 +124,23 @@ def test_new_pods_get_the_time_until_their_first_scrape(world: World, seconds: i
     assert (record.verdict, world.now) == (PASS, seconds), record.reason
 
 
+def history(chance: random.Random, requests: int) -> dict[int, int | None]:
+    """Return the samples of a pod with earlier requests that counts so many more. It misses scrapes, and may restart or end."""
+    count = chance.randint(30, 500)
+    samples: dict[int, int | None] = {-10: count, -5: chance.choice((count, None))}
+    for second in range(1, requests + 1):
+        count = samples[2 * second] = 1 if count > 1 and chance.random() < 0.2 else count + 1
+        samples[2 * second + 1] = chance.choice((count, None))
+    return samples
+
+
+@pytest.mark.parametrize("requests", [19, 20])
 @pytest.mark.parametrize("seed", range(4))
-def test_the_counts_of_replaced_gateways_neither_hide_requests_nor_stand_for_them(world: World, seed: int) -> None:
+def test_each_request_counts_once_while_gateways_come_and_go(world: World, seed: int, requests: int) -> None:
     chance = random.Random(seed)
-    world.replaced = {f"old-{number}": (chance.randint(1, 500), chance.randint(1, 9)) for number in range(seed + 1)}
-    world.counts = seed % 2 == 0
-    assert world.check().verdict == (PASS if world.counts else FAIL)
+    share = chance.randint(1, 18)
+    world.counts, world.others = False, {"idle": history(chance, 0), "a": history(chance, share), "b": history(chance, requests - share)}
+    assert world.check().verdict == (PASS if requests == 20 else FAIL)
 
 
 def test_an_environment_without_traces(world: World) -> None:
