@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import json
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -40,6 +41,9 @@ class Cause:
     minutes: int
     begin: Callable[[World], None] = nothing
     end: Callable[[World], None] = nothing
+
+    def fits(self, labels: dict[str, str]) -> bool:
+        return labels["alertname"] == self.alert and self.about in " ".join(labels.values())
 
 
 def mount(world: World) -> None:
@@ -111,7 +115,13 @@ def causes(request: pytest.FixtureRequest) -> list[Cause]:
 
 @pytest.fixture(scope="module")
 def begun(world: World, causes: list[Cause]) -> dict[str, float]:
-    """Make all causes and return the time of each."""
+    """Make all causes and return the time of each. An alert that another test has left would prove nothing, and its receiver would not be told again."""
+
+    def active() -> list[str]:
+        alerts = json.loads(world.page("/api/v1/alerts"))["data"]["alerts"]
+        return [cause.alert for cause in causes if any(cause.fits(alert["labels"]) for alert in alerts)]
+
+    until(lambda: not active(), limit(RESOLVED), lambda: f"{active()} must end before their causes are made", despite=(AssertionError, OSError, HTTPException))
     times = {}
     for cause in causes:
         cause.begin(world)
@@ -138,13 +148,7 @@ def end(world: World, cause: Cause) -> None:
 
 
 def notices(world: World, cause: Cause, status: str, since: float) -> list[Notice]:
-    return [
-        notice
-        for notice in world.notices()
-        if (notice.path, notice.status, notice.labels["alertname"]) == ("/", status, cause.alert)
-        and notice.arrived >= since
-        and cause.about in " ".join(notice.labels.values())
-    ]
+    return [notice for notice in world.notices() if (notice.path, notice.status) == ("/", status) and notice.arrived >= since and cause.fits(notice.labels)]
 
 
 @CASES
