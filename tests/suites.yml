@@ -210,7 +210,7 @@ suites:
     fresh: 30
   unit-go:
     slow: [tests/unit/roles/test_go_*.py]
-    cost: 40
+    cost: 9 # measured
     fresh: 500 # compiles client-go, for snapshots and for upstream's engine of network policies
   ansible-releases:
     command: pytest -q --numprocesses=0 tests/ansible_releases
@@ -385,22 +385,22 @@ suites:
   neighbours-flux:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py
     <<: *neighbours
-    cost: 1100
+    cost: 450 # measured
     fresh: 500 # compiles Flux
   neighbours-flagger:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flagger.py
     <<: *neighbours
-    cost: 1400
+    cost: 948 # measured
     fresh: 750 # compiles Flux and Flagger
   neighbours-dns:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_dns.py
     <<: *neighbours
-    cost: 600
+    cost: 328 # measured
     fresh: 450 # compiles external-dns
   neighbours-velero:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_velero.py
     <<: *neighbours
-    cost: 600
+    cost: 645 # measured
     fresh: 400 # compiles Velero
   neighbours-mesh:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_mesh.py
