@@ -362,7 +362,7 @@ suites:
   stack:
     command: make stack-test
     cleanup: tests/remove existing_stack
-    cost: 900
+    cost: 339 # measured
     fresh: 200 # compiles Jaeger
   rollouts-commands:
     command: make rollout-test ARGS="-k 'not test_versions.py and not test_aws.py'"
