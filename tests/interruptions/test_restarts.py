@@ -21,6 +21,7 @@ pytestmark = pytest.mark.in_order  # the last tests switch the backups off
 
 CALM = 3.0  # seconds of load before and after
 CONTROLLER, *WORKERS = NODES
+DISCONNECT = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND usename <> 'postgres'"
 
 
 def program(name: str, nodes: tuple[str, ...] | list[str] = NODES) -> Callable[[World], None]:
@@ -41,6 +42,16 @@ def container(*names: str) -> Callable[[World], None]:
         world.podman("start", *names)
 
     return restart
+
+
+def renew_dns_and_connections(world: World) -> None:
+    """Make sure that DNS is back before the service needs it for a new connection to PostgreSQL, which it opens every minute.
+
+    The kubelet delays the restart of a container that an earlier test has killed, so CoreDNS gets new pods.
+    """
+    world.kubectl("delete", "pod", "--namespace=kube-system", "--selector=k8s-app=kube-dns")
+    until(world.is_whole, 180, "CoreDNS is ready")
+    world.kubectl("exec", "--namespace=postgres", "postgres-0", "--container=postgres", "--", "psql", "-X", f"--command={DISCONNECT}")
 
 
 def registry_in_a_pull(world: World) -> None:
@@ -73,11 +84,12 @@ class Part:
 
     restart: Callable[[World], None]
     seconds: float = 0
+    prepare: Callable[[World], None] = lambda _: None
 
 
 PARTS = {
     "kube-proxy on all nodes": Part(program("kube-proxy")),
-    "CoreDNS": Part(program("coredns")),
+    "CoreDNS": Part(program("coredns"), prepare=renew_dns_and_connections),
     "agents of the pod network": Part(program("pod-network")),
     "containerd on the workers": Part(program("containerd", WORKERS)),
     "API server, etcd, scheduler, controllers": Part(program("kube-apiserver|etcd|kube-scheduler|kube-controller", [CONTROLLER])),
@@ -122,6 +134,7 @@ def test_the_environment_recovers_by_itself(name: str, world: World, table: list
     if PARTS[name].seconds:  # a node: with backups, it needs the run of the test above
         request.getfixturevalue("without_backups")
     until(world.is_whole, 180, "everything is ready")
+    PARTS[name].prepare(world)
     before = world.visits()
     assert before is not None
     with load(world) as result:
