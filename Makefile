@@ -128,7 +128,7 @@ interruption-test: machine ## kill runs, programs and nodes under load, and guar
 .PHONY: rollout-test
 rollout-test: machine ## roll out versions with planted faults under load, in an environment of its own; takes an hour, not part of make test
 	@ansible-playbook site.yml -i tests/rollouts/hosts.yml -e @tests/rollouts/lanes.yml
-	@pytest --numprocesses=3 --dist=worksteal tests/rollouts/test_versions.py $(ARGS) || [ $$? = 5 ]
+	@pytest --numprocesses=2 --dist=worksteal tests/rollouts/test_versions.py $(ARGS) || [ $$? = 5 ]
 	@pytest --numprocesses=0 tests/rollouts/test_commands.py $(ARGS) || [ $$? = 5 ]
 	@pytest --numprocesses=0 tests/rollouts/test_existing.py $(ARGS) || [ $$? = 5 ]
 	@tests/remove rollouts

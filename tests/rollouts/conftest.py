@@ -11,7 +11,7 @@ from rollouts.world import Lane
 
 @pytest.fixture(scope="session")
 def lane(worker_id):
-    """Tests without workers get a fourth lane. The judge would excuse a fault for minutes if the lane had just served planted ones."""
+    """Tests without workers get their own lane. The judge would excuse a fault for minutes if the lane had just served planted ones."""
     return Lane(3 if worker_id == "master" else int(worker_id.removeprefix("gw")))
 
 

@@ -21,6 +21,11 @@ def played(table):
     return [name for name in table if name not in SIMULATED] + few((name for name in table if name in SIMULATED), 2)
 
 
+def failures(users):
+    """List the first failed requests as text, since pytest shortens other messages."""
+    return "\n".join(f"{failure['time']} {each['url']} {failure['kind']}: {failure['detail']}" for each in users.reports for failure in each["first_failures"])
+
+
 @pytest.mark.parametrize("name", played(BAD))
 def test_a_bad_version_is_rolled_back(name, lane, row):
     before = lane.begin_with()
@@ -41,7 +46,7 @@ def test_a_good_version_reaches_all_users(name, lane, row):
     assert done.outcome == "done", done.shown
     assert lane.serving() == name
     planted = {"200", "500"} if "FAILS" in GOOD[name] else {"200"}
-    assert {outcome for each in users.reports for outcome in each["outcomes"]} <= planted, users
+    assert {outcome for each in users.reports for outcome in each["outcomes"]} <= planted, failures(users)
 
 
 @pytest.mark.parametrize("name", ENDS)
@@ -86,4 +91,4 @@ def test_a_killed_run_is_completed_by_the_next(name, percent, lane, row):
     row(f"{name}, killed after {first.seconds:.0f} s", done, users)
     assert (first.outcome, done.outcome) == ("killed", ENDS[name]), first.shown + done.shown
     assert (lane.serving(), lane.objects()) == (done.version if name in GOOD else before, objects)
-    assert name in BAD or users.failed == 0, users
+    assert name in BAD or users.failed == 0, failures(users)

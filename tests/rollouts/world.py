@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The environments of `make rollout-test`, their releases, and the load of their users.
 
-Three lanes share the cluster, its gateway and its metrics. They keep two cores busy, so each rollout has noisy neighbours.
+Two lanes share the cluster, its gateway and its metrics, so each rollout has a noisy neighbour. A third would starve the gateway on two slow cores.
 """
 
 from __future__ import annotations
