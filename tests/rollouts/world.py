@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The environments of `make rollout-test`, their releases, and the load of their users.
 
-Two lanes share the cluster, its gateway and its metrics, so each rollout has a noisy neighbour. A third would starve the gateway on two slow cores.
+Two lanes share the cluster, its gateway and its metrics, so each rollout has a noisy neighbour. A third would starve the users on two slow cores.
 """
 
 from __future__ import annotations
@@ -162,7 +162,10 @@ class Lane:
 
     @contextmanager
     def load(self, names=("suspect",)):
-        """Send requests during this block."""
-        groups = [(f"{self.url(name)}{path}", ("--rate", str(rate), *more)) for name in names for path, rate, more in USERS]
+        """Send requests during this block.
+
+        Each client costs a TLS handshake every 10 s, when the gateway ends its connection. So there are just enough for the slowest version.
+        """
+        groups = [(f"{self.url(name)}{path}", ("--rate", str(rate), "--clients", str(rate // 3), *more)) for name in names for path, rate, more in USERS]
         with ExitStack() as stack:
-            yield Users([stack.enter_context(load(url, AUTHORITY, "--clients", "32", "--tally-header", "X-Version", *options)) for url, options in groups])
+            yield Users([stack.enter_context(load(url, AUTHORITY, "--tally-header", "X-Version", *options)) for url, options in groups])
