@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._ansible import to_json
+from ansible_collections.slipway.platform.plugins.module_utils._audit.page import of_audit
 from ansible_collections.slipway.platform.plugins.module_utils._report import page
 from support.audit import sample_audit
 from support.browser import SCHEMES, SIZES, Browser, browser
@@ -35,7 +36,7 @@ def show(tab: Browser, folder: Path, kind: str, scheme: str = "light", size: str
     if kind == "costs":
         path.write_text(page.of_costs(to_json(sample(folder)), AT, "ansible-playbook playbooks/costs.yml -i prod"))
     elif kind == "audit":
-        path.write_text(page.of_audit(to_json(sample_audit())))
+        path.write_text(of_audit(to_json(sample_audit())))
     else:
         path.write_text(page.of_board(sample_board()) if kind == "board" else page.of_run(runs()[kind]))
     tab.emulate(scheme, size)

@@ -11,17 +11,17 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _files
-from ansible_collections.slipway.platform.plugins.module_utils._audit import people, result, run, scope
+from ansible_collections.slipway.platform.plugins.module_utils._audit import page, people, result, run, scope
 from ansible_collections.slipway.platform.plugins.module_utils._audit.items import BY_KEY
 from ansible_collections.slipway.platform.plugins.module_utils._audit.records.table import PROBES
 from ansible_collections.slipway.platform.plugins.module_utils._audit.snapshot import Scene, Snapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._html.page import write
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import kubeconfig
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._report import keep, page
 from ansible_collections.slipway.platform.plugins.module_utils._sign import options as signing
 from ansible_collections.slipway.platform.plugins.module_utils._sign.public import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
@@ -76,7 +76,7 @@ def _write(found: result.Result, directory: str | None, wanted: str | None, prog
     files |= {Path(wanted): html} if wanted else {}
     for path, text in files.items():
         try:
-            keep.write(path, text)
+            write(path, text)
         except (OSError, InvalidInput) as error:
             raise InvalidInput(f"{path} can't be written: {getattr(error, 'strerror', None) or error}") from None
         progress(f"written: {path}")

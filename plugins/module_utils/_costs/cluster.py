@@ -11,11 +11,11 @@ from itertools import islice, takewhile
 from math import ceil
 from statistics import fmean
 
-from ansible_collections.slipway.platform.plugins.module_utils._door.labels import COMPONENT, NEXT, selector
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import listing, primaries, values
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.labels import COMPONENT, NEXT, selector
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import process_of, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._score import schedule
 

@@ -7,8 +7,8 @@ from __future__ import annotations
 import subprocess
 from dataclasses import replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._door.place import Place, inventories
 from ansible_collections.slipway.platform.plugins.module_utils._project.files import GUESTS
+from ansible_collections.slipway.platform.plugins.module_utils._team.session import Place, inventories
 
 _NEXT = """
 local-stage and local-prod are ready. To promote a build into them:

@@ -15,9 +15,9 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock, stamp
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl, Object, answer
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl, Object, answer
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 
 LINES = 100

@@ -19,18 +19,20 @@ from pathlib import Path
 from typing import NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._door import completion, labels, logs, one_off, plays, pod, words
-from ansible_collections.slipway.platform.plugins.module_utils._door.place import Place, inventories, named_services, say
+from ansible_collections.slipway.platform.plugins.module_utils._door import completion, logs, one_off, plays, pod, words
 from ansible_collections.slipway.platform.plugins.module_utils._door.words import Line
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._team.session import Place, inventories, named_services, say
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._verbs import SECRET, VERBS, only_reads
 
 MISTAKE, FAILED, INTERRUPTED = 2, 125, 130
 """Exit statuses. Docker uses 125 for its own failures, too, so that they differ from those of most programs."""
 
-_DIRECT = Path(__file__).parents[2] / "plugin_utils/_direct_start.py"
+_DIRECT = ROOT / "plugins/plugin_utils/_direct_start.py"
 
 _READING = (
     *("api-resources", "api-versions", "auth can-i", "auth whoami", "cluster-info", "describe", "diff", "events", "explain", "get", "help", "logs"),

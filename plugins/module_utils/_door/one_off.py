@@ -11,9 +11,10 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._command import afterwards
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels, pod
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl, Object, answer
+from ansible_collections.slipway.platform.plugins.module_utils._door import pod
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl, Object, answer
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects
 
 TOOLS = "/.slipway"

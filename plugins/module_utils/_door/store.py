@@ -13,11 +13,11 @@ from typing import Any
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._door.logs import Line, Wanted, sortable
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._http.site import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import INSTANCE
 from ansible_collections.slipway.platform.plugins.module_utils._limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress

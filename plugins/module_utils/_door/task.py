@@ -11,10 +11,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels, note, pod
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl, lines
+from ansible_collections.slipway.platform.plugins.module_utils._door import pod
 from ansible_collections.slipway.platform.plugins.module_utils._door.one_off import Plan, started
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl, lines
+from ansible_collections.slipway.platform.plugins.module_utils._team import inventory_cache
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
 
 _KEPT_LINES, _KEPT_CHARACTERS = 1000, 10_000
@@ -37,8 +39,8 @@ class Ran:
 def door(params: dict[str, Any], check_mode: bool, progress: Progress) -> Noted:
     try:
         if params["home"] and not check_mode:
-            policy, inventory = str(Path(params["policy"]).absolute()), note.digest(Path(params["inventory"]))
-            note.Note(params["home"], policy, params["services"], params["tools_namespace"], inventory).write(Path(params["path"]))
+            policy, inventory = str(Path(params["policy"]).absolute()), inventory_cache.digest(Path(params["inventory"]))
+            inventory_cache.Note(params["home"], policy, params["services"], params["tools_namespace"], inventory).write(Path(params["path"]))
     except OSError as error:  # no reason to stop a release
         return Noted([f"./slipway will not work, because {params['path']} can't be written: {error}"])
     return Noted()

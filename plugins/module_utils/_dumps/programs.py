@@ -18,8 +18,8 @@ from itertools import takewhile
 from typing import IO, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._command import tethered
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import Pod
 

@@ -7,10 +7,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment import admission, login, mesh, sleep
+from ansible_collections.slipway.platform.plugins.module_utils._environment import admission, login, mesh
 from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import values
+from ansible_collections.slipway.platform.plugins.module_utils._sleep import setting as sleep_setting
 
 COMMON = ("slipway_environment", "slipway_namespace", "slipway_domain", "slipway_services", "slipway_secrets", "slipway_project_dir", "slipway_state_dir")
 """Settings of every environment, besides its providers."""
@@ -44,7 +45,7 @@ def missing(settings: Settings) -> list[str]:
 def mistakes(settings: Settings) -> list[str]:
     """Return a message for each invalid value, with its name, the value and a correction."""
     found = [*settings.mistyped, *_unknown_providers(settings), *_observability(settings), *_secrets_of_resources(settings), *login.mistakes(settings)]
-    found += [*_names(settings), *sleep.mistakes(settings.slipway_sleep), *admission.mistakes(settings.slipway_admission)]
+    found += [*_names(settings), *sleep_setting.mistakes(settings.slipway_sleep), *admission.mistakes(settings.slipway_admission)]
     found += mesh.mistakes(settings)
     if settings.ingress_provider == "openshift" and settings.cluster_provider != "existing":
         found.append("ingress_provider is openshift, but only clusters of OpenShift have its router: write cluster_provider: existing, and cluster_kubeconfig")

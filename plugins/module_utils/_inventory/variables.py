@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils import _yaml
+from ansible_collections.slipway.platform.plugins.module_utils._collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.infrastructure import role_inputs
 from ansible_collections.slipway.platform.plugins.module_utils._environment.mesh import MESHES, MODES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import PROVIDERS, Settings
@@ -192,7 +193,7 @@ class Catalogue:
 def _imported(name: str) -> Any:
     """Return a constant or class of the core, or an entry of it: ``_tree.options.OPTIONS.tree``."""
     module, constant, key = re.split(r"\.([A-Z]\w*)\.?", name)
-    found = getattr(importlib.import_module(f"{__name__.rsplit('.', 2)[0]}.{module}"), constant)
+    found = getattr(importlib.import_module(f"{PACKAGE}.{module}"), constant)
     return found[key] if key else found
 
 

@@ -73,11 +73,12 @@ def source_version(files: Path) -> str:
 
 
 def code_of(recipe: ModuleType) -> str:
-    """Return the code of a recipe without comments and docstrings, because changes to these must not cause a new build."""
+    """Return the code of a recipe without comments, docstrings and imports, which must not cause a new build."""
     tree = ast.parse(inspect.getsource(recipe))
     for node in ast.walk(tree):
         if isinstance(node, ast.Module | ast.ClassDef | ast.FunctionDef) and ast.get_docstring(node, clean=False) is not None:
             del node.body[0]
+    tree.body = [node for node in tree.body if not isinstance(node, ast.Import | ast.ImportFrom)]
     return ast.unparse(tree)
 
 

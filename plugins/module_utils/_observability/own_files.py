@@ -13,15 +13,13 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._document import structure
 from ansible_collections.slipway.platform.plugins.module_utils._document.document import Document, parse, text_in
 from ansible_collections.slipway.platform.plugins.module_utils._document.problems import KeyPath, Problem, refuse
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._limits import GRAFANA, OBSERVABILITY, Unreadable, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._observability import expression, own_dashboards, own_rules, schema
 from ansible_collections.slipway.platform.plugins.module_utils._observability.dashboards import Dashboard, Panel, Query, Row
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Service
 from ansible_collections.slipway.platform.plugins.module_utils._observability.own_dashboards import Export
+from ansible_collections.slipway.platform.plugins.module_utils._score.monitoring_files import _SUFFIXES, FOLDER, files_in
 
-FOLDER = "observability"
-_SUFFIXES = (".yml", ".yaml", ".json")
 # With the name of its service, a name must fit into the 253 characters of a ConfigMap's key.
 _NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,170}\.(?:(?P<rules>rules)\.ya?ml|dashboard\.(?:yml|json))")
 
@@ -71,16 +69,6 @@ def load(services: Iterable[Service]) -> OwnFiles:
     contents = {name: {"groups": [group.data for group in each]} for name, each in rules.items()}
     ours, exports = tuple(each for each in dashboards if isinstance(each, Dashboard)), tuple(each for each in dashboards if isinstance(each, Export))
     return OwnFiles(contents, ours, tuple(dict.fromkeys(map(str, [*warnings, *own_rules.rivals(groups)]))), groups, exports)
-
-
-def files_in(folder: Path) -> list[Path]:
-    """Return all files that could be meant, even if their name is misspelt."""
-    try:
-        return sorted(path for path in folder.iterdir() if path.suffix in _SUFFIXES)
-    except (FileNotFoundError, NotADirectoryError):
-        return []
-    except OSError as error:
-        raise InvalidInput(f"{folder} cannot be read: {error.strerror}") from None
 
 
 def rule_files(services: Iterable[Service]) -> list[str]:

@@ -4,6 +4,11 @@
 
 from __future__ import annotations
 
+GATEWAY_SECONDS = 5
+"""Time between two readings of the gateway's metrics. A rollout notices a bad version by them."""
+GATEWAY = "ingress"
+"""The role whose metrics describe the requests to all services."""
+
 NODE_USE = {
     "cpu": 'sum by (node) (rate(node_cpu_usage_seconds_total[5m])) / sum by (node) (kube_node_status_allocatable{resource="cpu"})',
     "memory": 'sum by (node) (node_memory_working_set_bytes) / sum by (node) (kube_node_status_allocatable{resource="memory"})',

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterable, Mapping
-from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._limits import OBSERVABILITY, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._observability import alerts, asleep, backups, expression, objectives
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Scene
@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._yaml import read
 
 Config = dict[str, Any]
 
-CERTIFICATES = Path(__file__).parents[3] / "docs" / "certificates.rules.yml"
+CERTIFICATES = ROOT / "docs" / "certificates.rules.yml"
 """The alerts on certificates. People who run a Prometheus of their own use this file, too."""
 
 

@@ -14,18 +14,15 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import PRIMARY
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Endpoint, Scene, Service
+from ansible_collections.slipway.platform.plugins.module_utils._observability.queries import GATEWAY, GATEWAY_SECONDS
 
 Config = dict[str, Any]
 
 INTERVAL = "15s"
 _NODE_INTERVAL = "30s"
 """For each answer, a kubelet asks the runtime about every container, or writes thousands of series. It renews most figures only every 10 to 60 seconds."""
-GATEWAY_SECONDS = 5
-"""Time between two readings of the gateway's metrics. A rollout notices a bad version by them."""
 GATEWAY_BUCKETS = (0.01, 0.025, 0.05, 0.1, 0.2, 0.3, 0.5, 1, 2, 5, 10)
 """The bounds of the gateway's histograms in seconds, as the role ingress sets them."""
-GATEWAY = "ingress"
-"""The role whose metrics describe the requests to all services."""
 OBJECTS = "objects"
 PARTS = ("metrics", "logs", "alerts", "front")
 AGENTS = ("log-agent",)

@@ -9,28 +9,29 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 import jinja2
+from ansible_collections.slipway.platform.plugins.module_utils._collection import ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._html.page import TEMPLATES
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import PRIMARY
 from ansible_collections.slipway.platform.plugins.module_utils._observability import alert, alerts, asleep, boards, dashboards, objectives, queries, scrape
 from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Scene, Service
+from ansible_collections.slipway.platform.plugins.module_utils._observability.queries import GATEWAY
 
 FRESH = "1m"
 """Older samples do not count. It is four times the interval of scrapes."""
 TOLERATED = 0.05
 """The share of requests that may fail in a service without an objective."""
 
-_RUNBOOKS = Path(__file__).parents[3] / alert.RUNBOOKS
-_LOOK = Path(__file__).parents[1] / "_report" / "templates"
+_RUNBOOKS = ROOT / alert.RUNBOOKS
 _ICONS = ("good", "bad", "plan", "warn", "unknown", "asleep")
-_SOURCES = {"objects": scrape.OBJECTS, "gateway": scrape.GATEWAY, "logs": "logs"}
+_SOURCES = {"objects": scrape.OBJECTS, "gateway": GATEWAY, "logs": "logs"}
 
 
 def files(scene: Scene) -> dict[str, str]:
     """Return the texts of the files by name."""
-    return {"start.json": json.dumps(plan(scene), separators=(",", ":")), "page.css": (_LOOK / "page.css").read_text(), "icons.svg": _icons()}
+    return {"start.json": json.dumps(plan(scene), separators=(",", ":")), "page.css": (TEMPLATES / "page.css").read_text(), "icons.svg": _icons()}
 
 
 def plan(scene: Scene) -> dict[str, Any]:
@@ -99,5 +100,5 @@ def _together(named: Mapping[str, str]) -> str:
 
 def _icons() -> str:
     template = "{% from 'icons.html.j2' import icon %}{% for name in names %}<symbol id='{{ name }}'>{{ icon(name) }}</symbol>{% endfor %}"
-    symbols = jinja2.Environment(loader=jinja2.FileSystemLoader(_LOOK), autoescape=True).from_string(template).render(names=_ICONS)
+    symbols = jinja2.Environment(loader=jinja2.FileSystemLoader(TEMPLATES), autoescape=True).from_string(template).render(names=_ICONS)
     return f'<svg xmlns="http://www.w3.org/2000/svg">{symbols}</svg>'

@@ -10,10 +10,11 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils import _table
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import nearest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._score.own_secrets import CLASS
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
 
 Item = Mapping[str, Any]
+CLASS = "own"
+"""The class of these resources in score.yaml."""
 SUFFIX = f".{CLASS}"
 
 

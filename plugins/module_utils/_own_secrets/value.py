@@ -10,10 +10,10 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils import _files
+from ansible_collections.slipway.platform.plugins.module_utils._document.dotenv import secrets
 from ansible_collections.slipway.platform.plugins.module_utils._document.problems import refuse
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._limits import SCORE, SECRET_BYTES
-from ansible_collections.slipway.platform.plugins.module_utils._score import env_file
 
 
 def read(path: Path) -> str:
@@ -39,7 +39,7 @@ def dotenv(path: Path, is_secret: Callable[[str], bool]) -> dict[str, str]:
         text = data.decode("utf-8-sig").replace("\r\n", "\n")
     except UnicodeDecodeError:
         raise InvalidInput(f"{file} is not UTF-8 text: save it with that encoding") from None
-    found = env_file.secrets(text, file, is_secret)
+    found = secrets(text, file, is_secret)
     # A line without `=` may be the rest of a value that lacks its quotes.
     bare = [replace(each, message="this line sets no variable", hint='write NAME=value, or NAME="value" for several lines') for each in found.warnings]
     if found.problems or bare:

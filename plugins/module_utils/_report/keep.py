@@ -8,7 +8,8 @@ from datetime import datetime
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils import _files
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._html.page import write
 
 KEPT = 30
 BOARD, COSTS = "status.html", "costs.html"
@@ -35,15 +36,6 @@ def keep(path: Path, page: str) -> None:
     _files.write(path, page)
     for old in sorted(path.parent.glob(_RUNS))[:-KEPT]:
         old.unlink(missing_ok=True)
-
-
-def write(path: Path, page: str) -> None:
-    """Write a page where the user wants it. Never replace anything but a file."""
-    target = path.expanduser().resolve()
-    if target.exists() and not target.is_file():
-        raise InvalidInput(f"it is {'a folder' if target.is_dir() else 'no regular file'}; name a file, such as -e report=run.html")
-    _files.make_private_folder(target.parent)
-    _files.write(target, page)
 
 
 def save(page: str, kept: Path | None, wanted: Path | None) -> tuple[list[Path], list[str]]:

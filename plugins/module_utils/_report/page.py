@@ -1,25 +1,20 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write a page as HTML. All texts are escaped, because most of them come from servers, registries and logs."""
+"""Write a page about a run, about all environments, or about costs."""
 
 from __future__ import annotations
 
-import base64
-import hashlib
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-import jinja2
 from ansible_collections.slipway.platform.plugins.module_utils._costs import words
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._html.page import Headline, count, duration, render
 from ansible_collections.slipway.platform.plugins.module_utils._report.board import Board
 from ansible_collections.slipway.platform.plugins.module_utils._report.run import CHANGES, Outcome, Run, Task
 from ansible_collections.slipway.platform.plugins.module_utils._run.summary import brief
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
-from markupsafe import Markup
 
 _TEMPLATES = Path(__file__).parent / "templates"
 _TICKS = (0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400)
@@ -28,20 +23,7 @@ _LEAST = 0.002  # share of the time line; shorter tasks are not drawn between ot
 _TONES = {Verdict.GOOD: "good", Verdict.BAD: "bad", Verdict.NOT_YET: "change", Verdict.UNKNOWN: "change"}
 _ICONS = {Verdict.GOOD: "good", Verdict.BAD: "bad", Verdict.NOT_YET: "wait", Verdict.UNKNOWN: "unknown"}
 
-_STATES = dict.fromkeys(("proven", "configured", "attested"), ("good", "good"))
-_STATES |= {"waived": ("plan", "wait"), "unknown": ("change", "unknown"), "failed": ("bad", "bad")}
-"""The tone and the icon of each state of an audit's item."""
-
 _WORDS = {Outcome.FAILED: "failed", Outcome.HANDLED: "failed, handled", Outcome.CHANGED: "changed", Outcome.PLANNED: "would change"}
-
-
-@dataclass(frozen=True)
-class Headline:
-    """``tone``: the colour of the page, ``good``, ``change``, ``bad`` or ``plan``."""
-
-    text: str
-    tone: str
-    icon: str
 
 
 def of_run(run: Run) -> str:
@@ -82,13 +64,6 @@ def of_costs(costs: Mapping[str, Any], at: datetime, command: str) -> str:
     return _render("costs.html.j2", {}, share, costs=costs, environment=costs["environment"], headline=told, at=at, command=command, words=words)
 
 
-def of_audit(audit: Mapping[str, Any]) -> str:
-    """``audit``: the result of the module ``audit``."""
-    worst = next((state for state in ("failed", "unknown", "waived") if audit["counts"][state]), "proven")
-    told = Headline(f"{audit['holding']} of {len(audit['answers'])} items hold", *_STATES[worst])
-    return _render("audit.html.j2", {}, {}, audit=audit, environment=audit["environment"] or audit["server"], headline=told, looks=_STATES)
-
-
 def headline(run: Run) -> Headline:
     """Say in a few words how the run went."""
     made, planned = len(run.of(Outcome.CHANGED)), len(run.of(Outcome.PLANNED))
@@ -126,35 +101,10 @@ def headline_of_board(board: Board) -> Headline:
     return Headline("All services run as intended", "good", "good") if running else Headline("No service is recorded", "change", "unknown")
 
 
-def duration(seconds: float) -> str:
-    if seconds < 59.5:
-        return f"{seconds:.1f} s" if seconds < 9.95 else f"{seconds:.0f} s"
-    minutes, rest = divmod(round(seconds), 60)
-    return f"{minutes} min {rest} s" if minutes < 60 else f"{minutes // 60} h {minutes % 60} min"
-
-
 def tick(seconds: float, ticks: Sequence[float]) -> str:
     """Format a mark of the time line, in the largest unit in which all ``ticks`` are whole numbers."""
     size, unit = next((size, unit) for size, unit in ((3600, "h"), (60, "min"), (0.1, "s")) if all(each % size == 0 for each in ticks[1:]) or size < 1)
     return f"{seconds / size if size > 1 else seconds:g} {unit}"
-
-
-def moment(value: datetime | str) -> str:
-    """Format a time, which may be a text in RFC 3339. Return other texts unchanged."""
-    try:
-        time = datetime.fromisoformat(value) if isinstance(value, str) else value
-    except ValueError:
-        return str(value)
-    return f"{time.astimezone(UTC):%-d %b %Y, %H:%M} UTC"
-
-
-def count(number: int, noun: str) -> str:
-    return f"{number:,} {noun}{'' if number == 1 else 's'}"
-
-
-def is_web(url: str) -> bool:
-    """Return whether a page may link to this address. Others, such as ``javascript:``, could run a program."""
-    return url.startswith(("https://", "http://"))
 
 
 def total(task: Task) -> dict[str, int]:
@@ -165,20 +115,7 @@ def _short(digest: str) -> str:
     return digest.removeprefix("sha256:")[:12]
 
 
-def _visible(value: Any) -> Any:
-    """Show control characters, which could hide a part of a text or change its direction."""
-    return printable(value, lines=True) if isinstance(value, str) and not isinstance(value, Markup) else value
-
-
 def _render(template: str, sizes: Mapping[str, str], filters: Mapping[str, Callable[..., Any]], **values: Any) -> str:
-    """``sizes``: variables of the style. They stand in it, since the page allows no style but the one with its hash."""
-    environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(_TEMPLATES), autoescape=True, undefined=jinja2.StrictUndefined, trim_blocks=True, lstrip_blocks=True, finalize=_visible
-    )
-    ours = (duration, tick, moment, count, total, brief)
-    environment.filters |= {each.__name__: each for each in ours}
-    environment.filters |= {"short": _short, "tone": _TONES.__getitem__, "verdict_icon": _ICONS.__getitem__, **filters}
-    environment.tests["web_address"] = is_web
-    style = (_TEMPLATES / "page.css").read_text() + ":root {" + "".join(f" --{name}: {value};" for name, value in sizes.items()) + " }\n"
-    digest = base64.b64encode(hashlib.sha256(style.encode()).digest()).decode()
-    return environment.get_template(template).render(style=Markup(style), style_hash=f"sha256-{digest}", **values)
+    ours: dict[str, Callable[..., Any]] = {"tick": tick, "total": total, "brief": brief, "short": _short}
+    looks = {"tone": _TONES.__getitem__, "verdict_icon": _ICONS.__getitem__}
+    return render(_TEMPLATES / template, sizes, {**ours, **looks, **filters}, **values)

@@ -9,7 +9,7 @@ import math
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._observability import promql
-from ansible_collections.slipway.platform.plugins.module_utils._observability.scrape import GATEWAY
+from ansible_collections.slipway.platform.plugins.module_utils._observability.queries import GATEWAY
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.compose import name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.judge import BAD, GOOD, HOLD, UNKNOWN, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.strategy import Query, Strategy

@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import release_request
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
-from ansible_collections.slipway.platform.plugins.module_utils._observability.scrape import GATEWAY
+from ansible_collections.slipway.platform.plugins.module_utils._observability.queries import GATEWAY
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.rejections import refusals
 from ansible_collections.slipway.platform.plugins.module_utils._rollout import begin, others, queries, sticky
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.compose import changed_services, image_of

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._observability import queries
-from ansible_collections.slipway.platform.plugins.module_utils._observability.scrape import GATEWAY, GATEWAY_SECONDS
+from ansible_collections.slipway.platform.plugins.module_utils._observability.queries import GATEWAY, GATEWAY_SECONDS
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.compose import name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._rollout.counts import Counts
 

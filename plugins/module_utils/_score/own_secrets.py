@@ -9,11 +9,10 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._document.document import Document
 from ansible_collections.slipway.platform.plugins.module_utils._document.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._own_secrets.items import CLASS
 from ansible_collections.slipway.platform.plugins.module_utils._score.placeholders import Reference, Template
 from ansible_collections.slipway.platform.plugins.module_utils._score.provided import name_part
 from ansible_collections.slipway.platform.plugins.module_utils._score.workload import LOGIN, Resource
-
-CLASS = "own"
 
 
 def listed(metadata: Mapping[str, Any]) -> Sequence[str]:

@@ -10,7 +10,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._document.document import Document
 from ansible_collections.slipway.platform.plugins.module_utils._document.problems import KeyPath, Problem
-from ansible_collections.slipway.platform.plugins.module_utils._score import env_file, own_secrets, reading
+from ansible_collections.slipway.platform.plugins.module_utils._own_secrets.items import CLASS
+from ansible_collections.slipway.platform.plugins.module_utils._score import env_file, reading
 from ansible_collections.slipway.platform.plugins.module_utils._score.provided import DEFAULT_CLASS
 from ansible_collections.slipway.platform.plugins.module_utils._score.resource_types import AUTOSCALER, TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._score.workload import BUILT_IMAGE
@@ -104,8 +105,8 @@ def _resource(document: Document, path: KeyPath, value: Mapping[str, Any]) -> It
     if kind is None and value.get("params"):
         yield document.at_key((*path, "params"), f"{IGNORED}, because the inventory provides this resource as it is")
     if value["type"] == "secret" and value.get("class", DEFAULT_CLASS) != DEFAULT_CLASS:
-        if value["class"] != own_secrets.CLASS and "id" not in value:
-            yield document.at_key((*path, "class"), f"{IGNORED}: the value is generated", f"write `class: {own_secrets.CLASS}` for a value that you set")
+        if value["class"] != CLASS and "id" not in value:
+            yield document.at_key((*path, "class"), f"{IGNORED}: the value is generated", f"write `class: {CLASS}` for a value that you set")
     elif kind and kind.server_classes:
         if value.get("class", DEFAULT_CLASS) not in (DEFAULT_CLASS, *kind.server_classes):
             hint = f"write `class: {kind.server_classes[0]}` for one that keeps its data; only an item of slipway_resources can give it another"

@@ -14,10 +14,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.provided import POLICY
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import read_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.secret_files import read_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import ensure as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import Stored
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.resources import ID, shared
@@ -94,7 +94,7 @@ def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mappi
 def _kept(client: Client, servers: Servers, known: Mapping[str, Stored], used: Mapping[Instance, Instance]) -> Iterator[tuple[Instance, Instance]]:
     """Yield the services that a server admits and that are no longer listed for it, if a release of theirs needs its binding. Each with that server."""
     listed = {instance.name: instance for instance in used.values()}
-    policies = {each["metadata"]["name"]: each for each in client.find(POLICY, servers.namespace)}
+    policies = {each["metadata"]["name"]: each for each in client.find(BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"], servers.namespace)}
     running = [name for name, binding in known.items() if binding.type == servers.secret_type and name in policies]
     admitted = {(name, *user) for name in running for user in needs.admitted(policies[name])}
     leaving = sorted(admitted - {(instance.name, each.namespace, each.service) for each, instance in used.items()})

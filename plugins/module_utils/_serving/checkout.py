@@ -9,13 +9,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._document.document import parse
 from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, SCORE, read_file, read_text
-from ansible_collections.slipway.platform.plugins.module_utils._observability.own_files import FOLDER, files_in
 from ansible_collections.slipway.platform.plugins.module_utils._promotion.kept import Description
 from ansible_collections.slipway.platform.plugins.module_utils._score import env_file, migration
 from ansible_collections.slipway.platform.plugins.module_utils._score.inputs import score_file
+from ansible_collections.slipway.platform.plugins.module_utils._score.monitoring_files import FOLDER, files_in
 from ansible_collections.slipway.platform.plugins.module_utils._score.reading import mounts
 
 
@@ -40,7 +41,7 @@ class Listed:
         names = {self.path.name, *self._named(), *(f"{FOLDER}/{path.name}" for path in files_in(folder / FOLDER) if path.is_file())}
         names |= {migration.NOTE} if (folder / migration.NOTE).is_file() else set()
         # The lines of an envFile that score.yaml replaces may be secret, and must not be kept.
-        variables = {name: env_file.written(each) for name, each in env_file.read(self.data, folder).files.items()}
+        variables = {name: dotenv.written(each) for name, each in env_file.read(self.data, folder).files.items()}
         return Description(self.path.name, {name: read_file(folder / name, KEPT) for name in names} | variables)
 
     def differences(self, other: Description) -> list[str]:

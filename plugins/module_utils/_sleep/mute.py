@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
-from ansible_collections.slipway.platform.plugins.module_utils._door.labels import ASLEEP
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.admission import NOTHING
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.labels import ASLEEP
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.night import MARKER
 from ansible_collections.slipway.platform.plugins.module_utils._sleep.switches import DEPLOYMENT
 

@@ -11,13 +11,13 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp
-from ansible_collections.slipway.platform.plugins.module_utils._environment.sleep import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import night as nights
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import running
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.night import ASLEEP, AWAKE, Night
 from ansible_collections.slipway.platform.plugins.module_utils._sleep import steps, switches, timetable
 from ansible_collections.slipway.platform.plugins.module_utils._sleep.mute import Alarms
+from ansible_collections.slipway.platform.plugins.module_utils._sleep.setting import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._sleep.steps import Sleeper
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
 from ansible_collections.slipway.platform.plugins.module_utils._team.task import caller

@@ -7,8 +7,8 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._clock import stamp
-from ansible_collections.slipway.platform.plugins.module_utils._environment.sleep import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.night import AWAKE, WAKING, Night
+from ansible_collections.slipway.platform.plugins.module_utils._sleep.setting import Setting
 
 SLEEP, WAKE = "sleep", "wake"
 LINGER = timedelta(hours=2)

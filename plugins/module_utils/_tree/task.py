@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect impo
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import read_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.secret_files import read_secrets
 from ansible_collections.slipway.platform.plugins.module_utils._score.deployment import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._tree import arrange, arrival, charts, flux, folder, login, pullers, secrets, sync

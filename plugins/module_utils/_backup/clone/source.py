@@ -12,8 +12,8 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Site
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._door.place import OWN_KUBECONFIG, Place, inventories
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._team.session import OWN_KUBECONFIG, Place, inventories
 
 
 def reach(name: str, project_dir: Path, target: Site, roles: Collection[str]) -> Site:

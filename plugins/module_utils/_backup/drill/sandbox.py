@@ -16,10 +16,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.twi
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._command import afterwards
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NOT_YET, Busy, Conflict, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.wait import ready_within
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import MANAGED_BY

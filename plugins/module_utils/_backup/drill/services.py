@@ -15,9 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.drill imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.sandbox import POD, Sandbox
 from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.twins import Original
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import Copy, Part
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, Denied, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, migrations, needs, primaries
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute, labels, migrations, needs, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects

@@ -20,13 +20,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.settings 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.site import site_of
 from ansible_collections.slipway.platform.plugins.module_utils._backup.state import saved
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.store import Store, opened
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NOT_YET, Busy, Denied, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home

@@ -21,13 +21,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.parts imp
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.restic import Restic
 from ansible_collections.slipway.platform.plugins.module_utils._command import afterwards
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, CommandFailed, Conflict, NotFound, NotReady, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs, ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import Pod
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing

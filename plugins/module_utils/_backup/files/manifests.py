@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._backup.files.claims import PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._backup.store.access import DNS, Access
+from ansible_collections.slipway.platform.plugins.module_utils._collection import CORE, PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._score.pod import SECURITY
 
@@ -24,8 +25,6 @@ SECONDS = 12 * 3600
 """The longest time of a Job. restic continues with what an interrupted one has sent."""
 SHIPPED = ("_clock.py", "_command.py", "_errors.py", "_limits.py", "_terminal.py", "_backup/files/pod/*.py")
 SCRATCH = {"name": "scratch", "mountPath": "/scratch"}
-_CORE = Path(__file__).parents[2]
-_PACKAGE = __name__.rsplit(".", 3)[0]
 _SAVES = "slipway.platform/saves"
 _OF_ROOT = {"capabilities": {"drop": ["ALL"], "add": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"]}}
 _MINUTES = (1440, 720, 480, 360, 240, 180, 120, 60, 30, 20, 15, 10, 5, 3, 2, 1)
@@ -131,13 +130,13 @@ def needed(work: Work) -> list[Object]:
 
 
 def _program() -> dict[str, Path]:
-    return {file.name: file for pattern in SHIPPED for file in sorted(_CORE.glob(pattern))}
+    return {file.name: file for pattern in SHIPPED for file in sorted(CORE.glob(pattern))}
 
 
 def _job(work: Work) -> Object:
     source = work.source
     labels, affinity = _placed(work)
-    items = [{"key": key, "path": f"{_PACKAGE.replace('.', '/')}/{file.relative_to(_CORE)}"} for key, file in _program().items()]
+    items = [{"key": key, "path": f"{PACKAGE.replace('.', '/')}/{file.relative_to(CORE)}"} for key, file in _program().items()]
     pod = {
         "restartPolicy": "Never",
         "automountServiceAccountToken": False,

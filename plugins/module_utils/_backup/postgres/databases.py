@@ -12,10 +12,10 @@ from typing import IO
 from ansible_collections.slipway.platform.plugins.module_utils._backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._backup.parts import LABEL, Copy, Fingerprint, differences
 from ansible_collections.slipway.platform.plugins.module_utils._backup.postgres import fingerprint
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._dumps import dump, load, staging
 from ansible_collections.slipway.platform.plugins.module_utils._dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.extensions import enter
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.model import owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import InPod

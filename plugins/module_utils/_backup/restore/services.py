@@ -7,11 +7,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from ansible_collections.slipway.platform.plugins.module_utils._door.labels import MANAGED
 from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.labels import MANAGED
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress
 

@@ -9,7 +9,8 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._door import completion, place
+from ansible_collections.slipway.platform.plugins.module_utils._door import completion
+from ansible_collections.slipway.platform.plugins.module_utils._team import session
 from ansible_collections.slipway.platform.plugins.module_utils._verbs import VERBS
 from support.tree import CHECKOUT
 
@@ -61,7 +62,7 @@ def test_every_option_is_offered():
 
 
 def test_services_come_from_the_inventorys_files(project):
-    assert place.named_services(project, place.inventories(project), "prod") == ["shop"]
+    assert session.named_services(project, session.inventories(project), "prod") == ["shop"]
 
 
 @pytest.mark.slow

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 from ansible.parsing.splitter import parse_kv
 from ansible_collections.slipway.platform.plugins.module_utils._door import plays, words
-from ansible_collections.slipway.platform.plugins.module_utils._door.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._team.session import Place
 from ansible_collections.slipway.platform.plugins.module_utils._verbs import FLAGS, VERBS
 from support.tree import CHECKOUT
 

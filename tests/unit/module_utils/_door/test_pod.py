@@ -6,7 +6,8 @@ import random
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels, pod
+from ansible_collections.slipway.platform.plugins.module_utils._door import pod
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.selectors import selects
 from support.pod_security import violations
 from support.tree import CHECKOUT

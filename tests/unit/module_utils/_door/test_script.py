@@ -11,8 +11,9 @@ import threading
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._door import logs, note, store
+from ansible_collections.slipway.platform.plugins.module_utils._door import logs, store
 from ansible_collections.slipway.platform.plugins.module_utils._project.files import files
+from ansible_collections.slipway.platform.plugins.module_utils._team import inventory_cache
 from support.tree import CHECKOUT
 
 KUBECTL = """
@@ -62,7 +63,7 @@ class Project:
             (folder / name).write_text(text)
             (folder / name).chmod(script.mode)
         home = {"environment": "prod", "kubeconfig": str(state / "kubeconfig"), "state_dir": str(state), "namespace": "x", "services_namespace": "ns"}
-        note.Note(home, str(folder / "policy.yml"), ["shop"], "postgres", note.digest(self.inventory)).write(state / "door.json")
+        inventory_cache.Note(home, str(folder / "policy.yml"), ["shop"], "postgres", inventory_cache.digest(self.inventory)).write(state / "door.json")
         self.answers = {
             "ns/deployments": {"items": [{"metadata": {"name": "shop", "labels": LABELS}, "spec": {"template": TEMPLATE}}]},
             "postgres/pods": {"items": [running("postgres-0")]},
@@ -176,7 +177,7 @@ def test_a_secret_in_an_argument_is_refused_and_not_repeated(project, words):
 
 def test_the_note_ends_with_a_change_of_the_inventory(project):
     path = project.folder / ".slipway/prod/door.json"
-    assert note.read(path, project.inventory)
+    assert inventory_cache.read(path, project.inventory)
     (project.inventory / "group_vars/all").mkdir(parents=True)
     (project.inventory / "group_vars/all/more.yml").write_text("slipway_namespace: other")
-    assert note.read(path, project.inventory) is None
+    assert inventory_cache.read(path, project.inventory) is None

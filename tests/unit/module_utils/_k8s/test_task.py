@@ -12,7 +12,8 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.objects import diff, flatten, load
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.running import images, read, services
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import apply_task, read_manifests, read_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.secret_files import read_secrets
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import apply_task, read_manifests
 from support.kube_api import KubeApi
 
 CANARY = "canary-5f3a"

@@ -131,6 +131,7 @@ def test_a_remark_builds_no_image_anew(tmp_path: Path, monkeypatch: pytest.Monke
     monkeypatch.syspath_prepend(str(tmp_path))
     first = code('"""A recipe."""\n\n\ndef make(a: int) -> int:\n    """Make it."""\n    return a\n', "recipe_1")
     assert code("# A recipe in other words.\ndef make(a: int) -> int:\n    return a  # it\n", "recipe_2") == first
+    assert code("from os import path\ndef make(a: int) -> int:\n    return a\n", "recipe_4") == first
     assert code("def make(a: int) -> int:\n    return a + 1\n", "recipe_3") != first
 
 

@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets import ensure as in_aws
 from ansible_collections.slipway.platform.plugins.module_utils._aws.secrets import options as aws_options
+from ansible_collections.slipway.platform.plugins.module_utils._document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import apply
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
@@ -21,7 +22,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect impo
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import SECRET_VERSIONS
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._own_secrets import stores, task, value
-from ansible_collections.slipway.platform.plugins.module_utils._score import env_file
 from ansible_collections.slipway.platform.plugins.module_utils._secrets import ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.content import FromFile
 from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import Delivery, Wanted
@@ -180,7 +180,7 @@ def test_an_import_stores_each_value_as_it_was_written(tmp_path: Path) -> None:
     chance, where = random.Random(48), place(tmp_path)
     for _ in range(40):
         first, second = ("x" + "".join(chance.choices(["\n", "\r", "'", '"', "\\", "$A", "${", " #", "é", "=", "{{"], k=5)) for _ in range(2))
-        done = imports(where, "PORT=$UNSET\n" + env_file.written({"JWT_SECRET": first, "MAIL": second}).decode(), "shop")
+        done = imports(where, "PORT=$UNSET\n" + dotenv.written({"JWT_SECRET": first, "MAIL": second}).decode(), "shop")
         assert [(tmp_path / "waiting" / name).read_bytes().decode() for name in (NAME, "shop-mail.own")] == [f"{first}\n", f"{second}\n"]
     assert (done.warnings, [each["title"] for each in done.secrets]) == (
         ["not imported, because shop does not list them under `secrets`: PORT"],

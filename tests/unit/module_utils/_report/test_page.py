@@ -13,6 +13,7 @@ from html.parser import HTMLParser
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._html.page import duration
 from ansible_collections.slipway.platform.plugins.module_utils._report import page
 from ansible_collections.slipway.platform.plugins.module_utils._report.board import board
 from ansible_collections.slipway.platform.plugins.module_utils._report.run import Ended, Outcome, Service, Stage, Told
@@ -109,7 +110,7 @@ def test_the_board_leads_to_its_own_environment() -> None:
     ("seconds", "text"), [(0.04, "0.0 s"), (9.96, "10 s"), (59.4, "59 s"), (59.7, "1 min 0 s"), (3599.6, "1 h 0 min"), (7260, "2 h 1 min")]
 )
 def test_durations_are_short(seconds: float, text: str) -> None:
-    assert page.duration(seconds) == text
+    assert duration(seconds) == text
 
 
 def test_the_time_line_has_round_marks() -> None:

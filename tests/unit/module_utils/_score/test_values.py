@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._score import env_file
 from ansible_collections.slipway.platform.plugins.module_utils._score.service_info import Info, gather
@@ -167,7 +168,7 @@ def test_mistakes_are_named_with_their_line(tmp_path: Path, ours: dict[str, Any]
     assert re.search(rf"score\.yaml:\d+:\d+: .*{re.escape(expected)}", refusal(service(tmp_path, ours, DATABASES, **container)))
 
 
-def read(folder: Path, content: bytes) -> env_file.Read:
+def read(folder: Path, content: bytes) -> dotenv.Read:
     (folder / ".env").write_bytes(content)
     return env_file.read({"metadata": {"slipway": {"envFile": ".env"}}, "containers": {"web": {"image": "."}}}, folder)
 
@@ -228,6 +229,6 @@ def test_any_value_survives_being_kept_and_any_text_is_read_or_refused(tmp_path:
     pieces = [*"\"'\\$#={}:-+? \t\n\rnA\u00e9", "${", "A=", "${A"]
     for _ in range(300):
         text = "".join(chance.choices(pieces, k=chance.randrange(12)))
-        assert read(tmp_path, env_file.written({"A": text})).variables == {"A": text}
+        assert read(tmp_path, dotenv.written({"A": text})).variables == {"A": text}
         found = read(tmp_path, f"A={text}".encode())
         assert found.problems or "A" in found.variables

@@ -16,10 +16,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._backup.status im
 from ansible_collections.slipway.platform.plugins.module_utils._clock import covered, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._environment import sleep
 from ansible_collections.slipway.platform.plugins.module_utils._environment.needs import Run
-from ansible_collections.slipway.platform.plugins.module_utils._environment.sleep import Setting
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.night import ASLEEP, WAKING, Night
 from ansible_collections.slipway.platform.plugins.module_utils._observability import alerts, asleep, expression
 from ansible_collections.slipway.platform.plugins.module_utils._sleep import timetable
+from ansible_collections.slipway.platform.plugins.module_utils._sleep.setting import Setting, mistakes
 from support.tree import CHECKOUT
 
 OFFICE = {"allowed": True, "awake": {"days": ["mon-fri"], "from": "07:00", "to": 19 * 60, "zone": "Europe/Berlin"}}
@@ -70,7 +70,7 @@ def test_without_hours_the_schedule_leaves_it_to_people() -> None:
     ],
 )
 def test_a_mistake_in_the_setting_is_named(value: dict[str, Any], said: str) -> None:
-    (found,) = sleep.mistakes(value)
+    (found,) = mistakes(value)
     assert said in found
 
 

@@ -15,12 +15,12 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._backup.drill import sandbox, services, twins
 from ansible_collections.slipway.platform.plugins.module_utils._backup.drill.task import searched
 from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock, stamp
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import Busy, Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import needs
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._team.home import Home
 from support import kube_api
 from support.pod_security import violations

@@ -17,10 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._door import labels, note
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._limits import KEPT, read_json_file
+from ansible_collections.slipway.platform.plugins.module_utils._team import inventory_cache
 from ansible_collections.slipway.platform.plugins.module_utils._team.change import Change
 from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._verbs import FLAGS, flags
@@ -44,8 +45,8 @@ def named_services(project: Path, known: Mapping[str, Path], environment: str) -
     if environment not in known:
         return []
     inventory = project / known[environment]
-    found = note.read(project / ".slipway" / environment / "door.json", inventory)
-    return [name for name in (found.services if found else note.written_services(inventory)) if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name)]
+    found = inventory_cache.read(project / ".slipway" / environment / "door.json", inventory)
+    return [name for name in (found.services if found else inventory_cache.written_services(inventory)) if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name)]
 
 
 @dataclass
@@ -64,14 +65,14 @@ class Place:
         return [self.ansible, f"slipway.platform.{name}", "-i", str(self.inventory), *(["-e", json.dumps(marked)] if marked else []), *flags(variables)]
 
     @cached_property
-    def note(self) -> note.Note:
+    def note(self) -> inventory_cache.Note:
         path, inventory = self.project / ".slipway" / self.inventory.name / "door.json", self.project / self.inventory
-        if found := note.read(path, inventory):
+        if found := inventory_cache.read(path, inventory):
             return found
         self.progress(f"reading the inventory {self.inventory}, once after each change")
         argv = self.playbook("access", {"door": str(path)})
         done = subprocess.run(argv, cwd=self.project, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-        if found := note.read(path, inventory):
+        if found := inventory_cache.read(path, inventory):
             return found
         raise CommandFailed(f"the inventory {self.inventory} can't be used:\n{done.stdout.decode(errors='replace').strip()}")
 

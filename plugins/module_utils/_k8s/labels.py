@@ -7,9 +7,9 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._door.kubectl import Kubectl, Object
 from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._k8s import primaries
+from ansible_collections.slipway.platform.plugins.module_utils._k8s.kubectl import Kubectl, Object
 from ansible_collections.slipway.platform.plugins.module_utils._k8s.parts import INSTANCE
 
 NAME, COMPONENT, PROCESS = "app.kubernetes.io/name", "app.kubernetes.io/component", "slipway.platform/process"
