@@ -21,8 +21,8 @@ CHECKOUT = Path(__file__).resolve().parent.parent
 TARGET = CHECKOUT / "docs" / "reference"
 sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
-from ansible_collections.slipway.platform.plugins.module_utils import _limits  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._inventory import providers, schema, variables  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._base import limits  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema, variables  # noqa: E402
 from support.tree import documentation, module_names, plugin  # noqa: E402  # needs the path that the line above adds
 
 GENERATED = "<!-- Written by `make docs`; change what it is written from. -->\n"
@@ -50,11 +50,11 @@ def pages() -> dict[Path, str]:
 def limits_page() -> str:
     lines = ["# Limits of input", "", "Slipway rejects larger inputs before it changes anything. The error names the file and the limit, and says what to do."]
     lines += ["", "| Input | Size | Values | Nesting | If it is larger |", "| --- | --- | --- | --- | --- |"]
-    for limit in _limits.TABLE:
-        lines += [f"| {limit.what} | {_limits.size_text(limit.size)} | {f'{limit.values:,}' if limit.values else ''} | {limit.depth or ''} | {limit.advice} |"]
+    for limit in limits.TABLE:
+        lines += [f"| {limit.what} | {limits.size_text(limit.size)} | {f'{limit.values:,}' if limit.values else ''} | {limit.depth or ''} | {limit.advice} |"]
     lines += ["", "Keys count as *values*, too. *Nesting* is the depth of lists and mappings inside each other. Aliases of YAML are expanded before counting."]
     lines += ["", "| Number of | At most | If there are more |", "| --- | --- | --- |"]
-    lines += [f"| {count.what} | {count.most:,} | {count.advice} |" for count in _limits.COUNTS]
+    lines += [f"| {count.what} | {count.most:,} | {count.advice} |" for count in limits.COUNTS]
     lines += ["", "The range of a single setting is in its schema, such as `docs/score.schema.json`, or on the page of its role or module."]
     return "\n".join(lines) + "\n"
 

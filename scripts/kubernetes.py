@@ -18,8 +18,8 @@ import yaml
 CHECKOUT = Path(__file__).resolve().parent.parent
 sys.path.append(str(CHECKOUT / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command  # noqa: E402  # found by the line above
-from ansible_collections.slipway.platform.plugins.module_utils._go import go  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command  # noqa: E402  # found by the line above
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go  # noqa: E402
 
 DEFAULTS = CHECKOUT / "roles/kind/defaults/main.yml"
 CLUSTER = CHECKOUT / "roles/kind/files/hyperkube"
@@ -42,15 +42,15 @@ def main() -> int:
         print("usage: python scripts/kubernetes.py v1.<minor>.<patch>", file=sys.stderr)
         return 2
     old = yaml.safe_load(DEFAULTS.read_text())["kind_kubernetes_version"]
-    toolchain = go.find(_artifacts.cache_dir())
+    toolchain = go.find(build_cache.cache_dir())
     programs = [path.parent for path in sorted(CHECKOUT.glob("roles/*/files/*/go.mod")) if f"k8s.io/client-go v0{old[2:]}" in path.read_text()]
     for folder in [CLUSTER, *(folder for folder in programs if folder != CLUSTER), *TESTS]:
         for version in (old, f"v0{old[2:]}"):
             replace(folder / "go.mod", f" {version}", f" {version.replace(old[2:], new[2:])}")
         shared = modules(CLUSTER)
         argv = [f"-require={name}@{shared[name]}" for name in modules(folder) if name in shared]
-        _command.run([toolchain.go, "mod", "edit", *argv], deadline=60, env=toolchain.env, cwd=folder)
-        _command.run([toolchain.go, "mod", "tidy"], deadline=900, env=toolchain.env, cwd=folder)
+        command.run([toolchain.go, "mod", "edit", *argv], deadline=60, env=toolchain.env, cwd=folder)
+        command.run([toolchain.go, "mod", "tidy"], deadline=900, env=toolchain.env, cwd=folder)
     for path in (DEFAULTS, CHECKOUT / "roles/kind/meta/argument_specs.yml"):
         replace(path, old, new)
     print(f"Kubernetes {old} is {new} now. Set __kind_upstream_image (roles/kind/vars/main.yml) to kind's image of this version, and run: make docs test")

@@ -13,8 +13,8 @@ from pathlib import Path
 CHECKOUT = Path(__file__).resolve().parent.parent
 sys.path.append(str(CHECKOUT / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts  # noqa: E402  # found by the line above
-from ansible_collections.slipway.platform.plugins.module_utils._go import go  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache  # noqa: E402  # found by the line above
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go  # noqa: E402
 from tiers import changes  # noqa: E402
 
 # These packages are older than the checks, and vet would compile Kubernetes for some of them. Add none.
@@ -39,7 +39,7 @@ def main(check: str) -> int:
     sources = [CHECKOUT / name for name in changes.files(CHECKOUT) if name.endswith(".go") and name.rpartition("/")[0] not in UNCHECKED]
     if not sources:
         return 0
-    toolchain = go.find(_artifacts.cache_dir())
+    toolchain = go.find(build_cache.cache_dir())
     environ = {**os.environ, **toolchain.env}
     if check == "gofmt":
         root = subprocess.run([toolchain.go, "env", "GOROOT"], env=environ, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()

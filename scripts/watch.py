@@ -18,8 +18,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils._image.source import tracked
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import tracked
 
 CHECKOUT = Path(__file__).resolve().parent.parent
 SERVICES = ("ansible-playbook", "playbooks/services.yml", "-i", "local", "--tags", "image,release")

@@ -45,8 +45,8 @@ shared: [requirements*, scripts/bootstrap]
 unseen:
   molecule/*/molecule.yml: [.config/molecule, molecule/default/create.yml, molecule/default/destroy.yml, molecule/inventory, molecule/shared]
   playbooks/vars.yml: [ansible.cfg]
-  plugins/module_utils/_door/main.py: [plugins/plugin_utils/_direct_start.py]
-  plugins/module_utils/_status/task.py:
+  plugins/module_utils/_ui/cli/main.py: [plugins/plugin_utils/_direct_start.py]
+  plugins/module_utils/_operations/status/task.py:
     - plugins/action/backup_copy.py
     - plugins/action/backup_status.py
     - plugins/action/lease.py
@@ -56,7 +56,7 @@ unseen:
     - plugins/action/rollout.py
     - plugins/action/tree_info.py
     - plugins/action/unused_data.py
-  plugins/module_utils/_observability/start_page.py: [docs/runbooks]
+  plugins/module_utils/_operations/observability/start_page.py: [docs/runbooks]
   plugins/plugin_utils/_inventory.py: [roles/*/meta/argument_specs.yml]
   scripts/rehearse: [simulator/rehearsal]
   slipway: [playbooks]
@@ -86,26 +86,26 @@ suites:
 
   # --- slow unit tests
   unit-aws-cluster:
-    slow: [tests/unit/module_utils/_aws/eks, tests/unit/module_utils/_aws/vpc]
+    slow: [tests/unit/module_utils/_infra/aws/eks, tests/unit/module_utils/_infra/aws/vpc]
     cost: 124 # measured
   unit-aws:
     slow:
-      - tests/unit/module_utils/_aws/acm
-      - tests/unit/module_utils/_aws/cloudwatch
-      - tests/unit/module_utils/_aws/ecr
-      - tests/unit/module_utils/_aws/efs
-      - tests/unit/module_utils/_aws/estimate
-      - tests/unit/module_utils/_aws/groups
-      - tests/unit/module_utils/_aws/iam
-      - tests/unit/module_utils/_aws/kms
-      - tests/unit/module_utils/_aws/logs
-      - tests/unit/module_utils/_aws/quotas
-      - tests/unit/module_utils/_aws/rds
-      - tests/unit/module_utils/_aws/route53
-      - tests/unit/module_utils/_aws/secrets
-      - tests/unit/module_utils/_aws/sns
-      - tests/unit/module_utils/_aws/sweep
-      - tests/unit/module_utils/_aws/test_*.py
+      - tests/unit/module_utils/_clients/aws
+      - tests/unit/module_utils/_data/secrets/aws
+      - tests/unit/module_utils/_infra/aws/acm
+      - tests/unit/module_utils/_infra/aws/cloudwatch
+      - tests/unit/module_utils/_infra/aws/ecr
+      - tests/unit/module_utils/_infra/aws/efs
+      - tests/unit/module_utils/_infra/aws/groups
+      - tests/unit/module_utils/_infra/aws/iam
+      - tests/unit/module_utils/_infra/aws/kms
+      - tests/unit/module_utils/_infra/aws/logs
+      - tests/unit/module_utils/_infra/aws/quotas
+      - tests/unit/module_utils/_infra/aws/rds
+      - tests/unit/module_utils/_infra/aws/route53
+      - tests/unit/module_utils/_infra/aws/sns
+      - tests/unit/module_utils/_infra/aws/sweep
+      - tests/unit/module_utils/_infra/aws/test_*.py
     cost: 93 # measured
   unit-simulator:
     slow: [tests/unit/simulator]
@@ -113,47 +113,44 @@ suites:
   unit-certificates:
     slow:
       - benchmarks/certificates
-      - tests/unit/module_utils/_acme
-      - tests/unit/module_utils/_certificates
-      - tests/unit/module_utils/_local_ca
-      - tests/unit/module_utils/_x509
+      - tests/unit/module_utils/_clients/x509
+      - tests/unit/module_utils/_infra/certificates
       - tests/unit/test_certificates_*.py
     cost: 112 # measured
   unit-promotion:
     slow:
       - benchmarks/promotion
-      - tests/unit/module_utils/_gates
-      - tests/unit/module_utils/_image*
-      - tests/unit/module_utils/_local_registry
-      - tests/unit/module_utils/_oci
-      - tests/unit/module_utils/_promotion
-      - tests/unit/module_utils/_scan
-      - tests/unit/module_utils/_serving
-      - tests/unit/module_utils/_sign
-      - tests/unit/module_utils/_versions
+      - tests/unit/module_utils/_clients/oci
+      - tests/unit/module_utils/_delivery/admission
+      - tests/unit/module_utils/_delivery/gates
+      - tests/unit/module_utils/_delivery/promotion
+      - tests/unit/module_utils/_delivery/scan
+      - tests/unit/module_utils/_images/builder
+      - tests/unit/module_utils/_images/copy
+      - tests/unit/module_utils/_images/registry
+      - tests/unit/module_utils/_images/signing
       - tests/unit/test_promotion_between_accounts.py
     cost: 447 # measured
   unit-release:
     slow:
       - benchmarks/load
-      - tests/unit/module_utils/_dns
-      - tests/unit/module_utils/_door
-      - tests/unit/module_utils/_dumps
-      - tests/unit/module_utils/_evidence
-      - tests/unit/module_utils/_flagger
-      - tests/unit/module_utils/_gateway
-      - tests/unit/module_utils/_k8s
-      - tests/unit/module_utils/_own_secrets
-      - tests/unit/module_utils/_postgres
-      - tests/unit/module_utils/_rollout
-      - tests/unit/module_utils/_score
-      - tests/unit/module_utils/_secrets
-      - tests/unit/module_utils/_sleep
-      - tests/unit/module_utils/_servers
-      - tests/unit/module_utils/_tree
-      - tests/unit/module_utils/_unused
-      - tests/unit/module_utils/_vault
-      - tests/unit/module_utils/_charts
+      - tests/unit/module_utils/_clients/k8s
+      - tests/unit/module_utils/_data/orphans
+      - tests/unit/module_utils/_data/postgres
+      - tests/unit/module_utils/_data/secrets/manual
+      - tests/unit/module_utils/_data/secrets/store
+      - tests/unit/module_utils/_data/secrets/vault
+      - tests/unit/module_utils/_data/servers
+      - tests/unit/module_utils/_delivery/gitops
+      - tests/unit/module_utils/_delivery/release
+      - tests/unit/module_utils/_delivery/rollout
+      - tests/unit/module_utils/_delivery/score
+      - tests/unit/module_utils/_infra/external_dns
+      - tests/unit/module_utils/_infra/gateway
+      - tests/unit/module_utils/_infra/helm
+      - tests/unit/module_utils/_operations/sleep
+      - tests/unit/module_utils/_operations/verify
+      - tests/unit/module_utils/_ui/cli
       - tests/unit/roles/test_ingress*.py
       - tests/unit/roles/test_pods.py
       - tests/unit/roles/test_postgres*.py
@@ -164,40 +161,37 @@ suites:
   unit-core:
     slow:
       - tests/unit/callback
-      - tests/unit/module_utils/_debian
-      - tests/unit/module_utils/_document
+      - tests/unit/module_utils/_base
+      - tests/unit/module_utils/_clients/apt
+      - tests/unit/module_utils/_clients/downloads
+      - tests/unit/module_utils/_clients/http
+      - tests/unit/module_utils/_clients/test_*.py
       - tests/unit/module_utils/_environment
-      - tests/unit/module_utils/_go
-      - tests/unit/module_utils/_http
-      - tests/unit/module_utils/_inventory
-      - tests/unit/module_utils/_kind
-      - tests/unit/module_utils/_login
-      - tests/unit/module_utils/_programs
-      - tests/unit/module_utils/_project
-      - tests/unit/module_utils/_report
-      - tests/unit/module_utils/_run
-      - tests/unit/module_utils/_status
-      - tests/unit/module_utils/_team
-      - tests/unit/module_utils/test_*.py
+      - tests/unit/module_utils/_images/go
+      - tests/unit/module_utils/_infra/kind
+      - tests/unit/module_utils/_infra/oidc
+      - tests/unit/module_utils/_infra/state
+      - tests/unit/module_utils/_operations/status
+      - tests/unit/module_utils/_ui/report
       - tests/unit/conformance
       - tests/unit/modules
       - tests/unit/plugin_utils
     cost: 215 # measured
   unit-backup:
-    slow: [tests/unit/module_utils/_backup]
+    slow: [tests/unit/module_utils/_operations/backup]
     cost: 316 # measured
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     reads: ["*.md"]
     cost: 480 # measured
   unit-audit:
-    slow: [tests/unit/module_utils/_audit]
+    slow: [tests/unit/module_utils/_operations/audit]
     cost: 106 # measured
   unit-observability:
     slow:
-      - tests/unit/module_utils/_costs
-      - tests/unit/module_utils/_monitoring
-      - tests/unit/module_utils/_observability
+      - tests/unit/module_utils/_operations/costs
+      - tests/unit/module_utils/_clients/monitoring
+      - tests/unit/module_utils/_operations/observability
       - tests/unit/roles/test_kubestate.py
       - tests/unit/roles/test_log_agent.py
       - tests/unit/roles/test_observability.py
@@ -246,9 +240,9 @@ suites:
     scenario: kind
     env: {SLIPWAY_NODE_IMAGE: build}
     only: &node_image
-      - plugins/module_utils/_kind/components.py
-      - plugins/module_utils/_kind/image_name.py
-      - plugins/module_utils/_kind/node_*.py
+      - plugins/module_utils/_infra/kind/components.py
+      - plugins/module_utils/_infra/kind/image_name.py
+      - plugins/module_utils/_infra/kind/node_*.py
       - roles/kind/defaults
       - roles/kind/files
     cost: 450

@@ -24,11 +24,11 @@ import yaml
 CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(CHECKOUT / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import apply  # noqa: E402  the path is set above
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply  # noqa: E402  the path is set above
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request  # noqa: E402
 
 NAMESPACE = BUILT_IN["", "v1", "Namespace"]
 SERVICES = 14  # with seven objects each; 100 objects including the namespace and its quota

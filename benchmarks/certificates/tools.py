@@ -18,8 +18,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._go import go
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from certificates.servers import Target
 from machine import ending_with_us, wait_for
 
@@ -57,9 +57,9 @@ class Tool(Protocol):
 
 def build(cache: Path | None = None) -> Path:
     """Build the Go program, and keep it in the project's cache."""
-    folder = (cache or _artifacts.cache_dir()) / "benchmarks"
+    folder = (cache or build_cache.cache_dir()) / "benchmarks"
     folder.mkdir(parents=True, exist_ok=True)
-    toolchain = go.find(cache or _artifacts.cache_dir())
+    toolchain = go.find(cache or build_cache.cache_dir())
     source = Path(__file__).parent / "tls"
     found = folder / f"tls-{go.source_digest(source)[:16]}"
     if not found.exists():
@@ -69,7 +69,7 @@ def build(cache: Path | None = None) -> Path:
 
 def community_crypto() -> Path:
     """Return a folder with the collection community.crypto, from the package ``ansible``. It is kept in the project's cache."""
-    folder = _artifacts.cache_dir() / "benchmarks" / ANSIBLE
+    folder = build_cache.cache_dir() / "benchmarks" / ANSIBLE
     if not (folder / "ansible_collections").exists():
         folder.mkdir(parents=True, exist_ok=True)
         argv = [sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", "--only-binary", ":all:", "--dest", str(folder), ANSIBLE]

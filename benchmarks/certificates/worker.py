@@ -18,8 +18,8 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils._certificates import inventory, plan, run
-from ansible_collections.slipway.platform.plugins.module_utils._certificates.options import KUBERNETES, OPTIONS, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory, plan, run
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KUBERNETES, OPTIONS, Request
 
 
 def request(params: dict[str, Any]) -> Request:

@@ -14,9 +14,9 @@ from pathlib import Path
 CHECKOUT = Path(__file__).resolve().parents[2]
 sys.path[:1] = [str(CHECKOUT / "collections"), str(CHECKOUT / "tests")]
 
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import copies, ledger  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._sign import dsse  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._sign.statement import PAYLOAD_TYPE, encode  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, encode  # noqa: E402
 from support import ledgers  # noqa: E402
 
 RECORDS = 1000

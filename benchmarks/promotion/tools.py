@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command
-from ansible_collections.slipway.platform.plugins.module_utils._go import go
-from ansible_collections.slipway.platform.plugins.module_utils._oci.access import CONCURRENCY
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import CONCURRENCY
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from machine import ending_with_us
 from promotion.servers import program
 
@@ -55,8 +55,8 @@ class Tool(Protocol):
 
 def build(cache: Path | None = None) -> dict[str, Path]:
     """Build the tools that are Go modules, the proxy, and the registry with a referrers API, and keep them in the project's cache."""
-    toolchain = go.find(cache or _artifacts.cache_dir())
-    folder = (cache or _artifacts.cache_dir()) / "benchmarks"
+    toolchain = go.find(cache or build_cache.cache_dir())
+    folder = (cache or build_cache.cache_dir()) / "benchmarks"
     folder.mkdir(parents=True, exist_ok=True)
     found = {}
     for name, module in MODULES.items():
@@ -64,7 +64,7 @@ def build(cache: Path | None = None) -> dict[str, Path]:
         if not (target / name).exists():
             print(f"building {module}", file=sys.stderr, flush=True)
             argv = go.niced([toolchain.go, "install", *go.FLAGS, module])
-            _command.run(argv, deadline=_DEADLINE, env={**toolchain.env, "GOBIN": str(target)})
+            command.run(argv, deadline=_DEADLINE, env={**toolchain.env, "GOBIN": str(target)})
         found[name] = target / name
     for name in ("proxy", "referrers"):
         source = Path(__file__).parent / name

@@ -14,9 +14,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils._image_copy import options
-from ansible_collections.slipway.platform.plugins.module_utils._image_copy.promote import promote
-from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy import options
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
 
 
 def main() -> int:

@@ -57,7 +57,7 @@
         fail_msg: "there are no metrics {{ __asked | reject('in', __metrics.stdout) | join(', ') }}"
         quiet: true
       vars:
-        __core: "{{ playbook_dir }}/../../plugins/module_utils/_observability"
+        __core: "{{ playbook_dir }}/../../plugins/module_utils/_operations/observability"
         __asked: "{{ query('ansible.builtin.file', __core ~ '/alerts.py', __core ~ '/boards.py') | join | regex_findall('rabbitmq_\\w+') | unique }}"
 
     - name: Delete the pod

@@ -16,11 +16,11 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._image import machine
-from ansible_collections.slipway.platform.plugins.module_utils._oci import names, referrers
-from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Descriptor
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, referrers
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import machine
 
 # Settings of this machine, which the image must not contain: neither in its configuration or history, nor in a file name.
 _PROXIES = [value for name, value in os.environ.items() if name.lower() in ("http_proxy", "https_proxy", "pip_index_url", "pip_extra_index_url") and value]

@@ -15,7 +15,7 @@ import sys
 import time
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _files
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests"))
 
@@ -28,8 +28,8 @@ def main(folder: Path, port: int) -> None:
     folder.mkdir(parents=True, exist_ok=True)
     ends = time.monotonic() + LONGEST
     with acme.running(folder / "pebble", httpPort=port) as ca:
-        _files.write(folder / "roots.pem", ca.ca_file.read_bytes() + ca.root(), 0o644)
-        _files.write(folder / "ca.json", json.dumps({"directory": ca.directory}), 0o644)
+        files.write(folder / "roots.pem", ca.ca_file.read_bytes() + ca.root(), 0o644)
+        files.write(folder / "ca.json", json.dumps({"directory": ca.directory}), 0o644)
         while time.monotonic() < ends and not (folder / "over").exists():
             time.sleep(0.5)
     shutil.rmtree(folder)

@@ -7,12 +7,12 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._evidence import rollout
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.evidence import PASS
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.run import connect
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Subject
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Subject
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import rollout
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import PASS
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.run import connect
 
 
 def main(url: str, ca_file: str, kubeconfig: str) -> None:

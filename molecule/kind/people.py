@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils import _files
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "tests"))
 
@@ -34,8 +34,8 @@ def main(folder: Path, kubeconfig: Path, address: str) -> None:
     with login.running(folder / "login", f"{address}:{free_ports(1)[0]}", PEOPLE) as company:
         tokens = {name: company.token(name) for name in PEOPLE} | company.refused("olga", PEOPLE["olga"])
         for name, token in tokens.items():
-            _files.write(folder / f"{name}.kubeconfig", _with_token(kubeconfig, token))
-        _files.write(folder / "login.json", json.dumps({"issuer": company.issuer, "ca_file": str(company.ca_file)}), 0o644)
+            files.write(folder / f"{name}.kubeconfig", _with_token(kubeconfig, token))
+        files.write(folder / "login.json", json.dumps({"issuer": company.issuer, "ca_file": str(company.ca_file)}), 0o644)
         while time.monotonic() < ends and not (folder / "over").exists():
             time.sleep(0.5)
     shutil.rmtree(folder)

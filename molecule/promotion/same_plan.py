@@ -16,13 +16,14 @@ import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import apply, history, plan
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, Object
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import sent
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.task import rollout
-from ansible_collections.slipway.platform.plugins.module_utils._score.manifests import Request, render_request
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import sent
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.task import rollout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import Request, render_request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
 _ROUTE = {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}
 _EXTRAS = {

@@ -12,12 +12,12 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied, SlipwayError, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._oci.auth import Keychain
-from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Layout
-from ansible_collections.slipway.platform.plugins.module_utils._oci.push import push_layout
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.auth import Keychain
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 
 REPOSITORY = "molecule/registry"
 

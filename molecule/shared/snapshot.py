@@ -21,9 +21,10 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _podman
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 
 _BY_ITSELF = {
     "componentstatuses",
@@ -55,7 +56,7 @@ def files(root: Path) -> Iterator[str]:
 
 def containers(environment: str) -> Iterator[str]:
     """List what podman has of the environment, and all tagged images. Other environments change theirs meanwhile, and their builds leave untagged layers."""
-    env = os.environ | _podman.environment(_artifacts.cache_dir())
+    env = os.environ | podman.environment(build_cache.cache_dir())
     mine = {
         "container": ["ps", "--all", "--format", "{{.Names}} {{.ID}}"],
         "network": ["network", "ls", "--format", "{{.Name}}"],

@@ -7,10 +7,10 @@ import importlib
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.slipway.platform.plugins.module_utils._ansible import to_json
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._status import options, task
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import to_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._operations.status import options, task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, mistakes
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._tree import options, sync, task
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import options, sync, task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 

@@ -6,8 +6,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._servers import options, task
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers import options, task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
 
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._serving import options, task
-from ansible_collections.slipway.platform.plugins.module_utils._serving.publish import Published
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.publish import Published
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 

@@ -21,8 +21,8 @@ from pathlib import Path
 
 from ansible.playbook import Playbook
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.slipway.platform.plugins.module_utils._inventory import files
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import files
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 

@@ -34,12 +34,13 @@ from ansible.playbook import Playbook
 from ansible.playbook.task import Task
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import action_loader, connection_loader, filter_loader, lookup_loader, shell_loader, test_loader
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.plugin_utils import _bytecode, _templates
 
 _bytecode.keep()
 
-_AWS = "ansible_collections.slipway.platform.plugins.module_utils._aws."
+_ON_AWS = (f"{PACKAGE}._infra.aws.", f"{PACKAGE}._data.secrets.aws.")
 _LOOKUPS = ("ansible.builtin.env", "ansible.builtin.file", "ansible.builtin.template", "slipway.platform.environment", "slipway.platform.template")
 
 
@@ -52,7 +53,7 @@ class CallbackModule(CallbackBase):
     _read_templates: Callable[[], object] | None = None
 
     def v2_playbook_on_start(self, playbook: Playbook) -> None:  # noqa: ARG002 - Ansible passes it by name
-        self._read_templates = self._read_templates or _templates.keep(_artifacts.cache_dir(), writes=not context.CLIARGS.get("check"))
+        self._read_templates = self._read_templates or _templates.keep(build_cache.cache_dir(), writes=not context.CLIARGS.get("check"))
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # OpenSSL loads its algorithms at their first use
         # Getting one of Ansible's loads all that belong to it or lie beside the playbook. For one of Jinja's, Ansible searches further.
         for loader, name in (
@@ -87,6 +88,6 @@ class CallbackModule(CallbackBase):
         """
         name, self._last_action = self._last_action, task.action
         action: Any = action_loader.get(name, class_only=True) if name.startswith("slipway.platform.") else None
-        if action and action.work.__module__.startswith(_AWS):
+        if action and action.work.__module__.startswith(_ON_AWS):
             with suppress(ImportError):  # the task that needs it says how to install it
-                importlib.import_module(f"{_AWS}connection").preload()
+                importlib.import_module(f"{PACKAGE}._clients.aws.connection").preload()

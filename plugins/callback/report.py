@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write an HTML page about each run. This file translates Ansible's events; ``module_utils/_report`` does the rest."""
+"""Write an HTML page about each run. This file translates Ansible's events; ``module_utils/_ui/report`` does the rest."""
 
 from __future__ import annotations
 
@@ -40,15 +40,15 @@ from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
-from ansible_collections.slipway.platform.plugins.module_utils._report import keep, page
-from ansible_collections.slipway.platform.plugins.module_utils._report.board import board
-from ansible_collections.slipway.platform.plugins.module_utils._report.cause import cause, log
-from ansible_collections.slipway.platform.plugins.module_utils._report.changes import BOOKKEEPING, WAITS
-from ansible_collections.slipway.platform.plugins.module_utils._report.command import Command
-from ansible_collections.slipway.platform.plugins.module_utils._report.record import Recorder
-from ansible_collections.slipway.platform.plugins.module_utils._report.run import Ended, Outcome, Run
-from ansible_collections.slipway.platform.plugins.module_utils._report.told import Telling, is_telling
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report import keep, page
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.board import board
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.cause import cause, log
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.changes import BOOKKEEPING, WAITS
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.command import Command
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.record import Recorder
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.run import Ended, Outcome, Run
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.told import Telling, is_telling
 
 VARIABLE = "report"
 _WAITS = 75

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Print a run for people. This file translates Ansible's events; ``module_utils/_report`` decides on the lines."""
+"""Print a run for people. This file translates Ansible's events; ``module_utils/_ui/report`` decides on the lines."""
 
 from __future__ import annotations
 
@@ -55,11 +55,11 @@ from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._hints import with_verbs
-from ansible_collections.slipway.platform.plugins.module_utils._report import changes, lines
-from ansible_collections.slipway.platform.plugins.module_utils._report.cause import cause
-from ansible_collections.slipway.platform.plugins.module_utils._report.screen import Screen
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import with_verbs
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report import changes, lines
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.cause import cause
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.screen import Screen
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 _COLLECTION = Path(__file__).resolve().parents[2]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The keywords of a task, for all modules; the code is in plugin_utils/_keywords.py and module_utils/_variables.py."""
+    """The keywords of a task, for all modules; the code is in plugin_utils/_keywords.py and module_utils/_base/variables.py."""
 
     DOCUMENTATION = r"""
 attributes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The place for the values of own secrets; the argument spec is in module_utils/_own_secrets/options.py."""
+    """The place for the values of own secrets; the argument spec is in module_utils/_data/secrets/manual/options.py."""
 
     DOCUMENTATION = r"""
 options:

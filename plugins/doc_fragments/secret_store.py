@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Secrets and their copies; the argument spec is in module_utils/_secrets/options.py."""
+    """Secrets and their copies; the argument spec is in module_utils/_data/secrets/store/options.py."""
 
     DOCUMENTATION = r"""
 options:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import printable_all
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable_all
 
 DOCUMENTATION = r"""
 name: printable

@@ -34,9 +34,9 @@ from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleError
-from ansible_collections.slipway.platform.plugins.module_utils._environment.needs import Run
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import VERSIONS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.view import view
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import VERSIONS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 from ansible_collections.slipway.platform.plugins.plugin_utils._shown import is_typed_template
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started

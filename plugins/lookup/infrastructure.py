@@ -33,8 +33,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment import infrastructure
-from ansible_collections.slipway.platform.plugins.module_utils._environment.needs import Run
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import infrastructure
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 from ansible_collections.slipway.platform.plugins.plugin_utils._shown import Shown
 

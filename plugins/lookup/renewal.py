@@ -31,7 +31,7 @@ _value:
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.certificates import Renewal
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.certificates import Renewal
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 
 

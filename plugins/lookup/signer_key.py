@@ -38,8 +38,8 @@ from typing import Any
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._sign import pairs
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import pairs
 
 
 class LookupModule(LookupBase):

@@ -49,7 +49,7 @@ _value:
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.teardown import Seen, Teardown
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.teardown import Seen, Teardown
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Code: plugins/module_utils/_image/task.py
+# Code: plugins/module_utils/_images/builder/task.py
 
 from __future__ import annotations
 
@@ -289,14 +289,14 @@ images:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.slipway.platform.plugins.module_utils import _ansible
-from ansible_collections.slipway.platform.plugins.module_utils._image import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._base import ansible
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import options, task
 
 
 def main() -> None:
     module = AnsibleModule(options.DEBIAN_IMAGE, supports_check_mode=True)
     os.nice(10)  # only tasks in the background come here, and the run's other tasks go first
-    _ansible.run(module, lambda: task.debian_image(module.params, module.check_mode, lambda _line: None))
+    ansible.run(module, lambda: task.debian_image(module.params, module.check_mode, lambda _line: None))
 
 
 if __name__ == "__main__":

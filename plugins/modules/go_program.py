@@ -1,7 +1,7 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Code: plugins/module_utils/_go/task.py
+# Code: plugins/module_utils/_images/go/task.py
 
 from __future__ import annotations
 
@@ -106,13 +106,13 @@ modules:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.slipway.platform.plugins.module_utils import _ansible
-from ansible_collections.slipway.platform.plugins.module_utils._go import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._base import ansible
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import options, task
 
 
 def main() -> None:
     module = AnsibleModule(options.OPTIONS, supports_check_mode=True)
-    _ansible.run(module, lambda: task.go_program(module.params, module.check_mode, lambda _line: None))
+    ansible.run(module, lambda: task.go_program(module.params, module.check_mode, lambda _line: None))
 
 
 if __name__ == "__main__":

@@ -19,11 +19,12 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator, Validati
 from ansible.module_utils.errors import UnsupportedError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils import _fence, _modules, _variables
-from ansible_collections.slipway.platform.plugins.module_utils._ansible import Result, failure, to_json
-from ansible_collections.slipway.platform.plugins.module_utils._document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing, Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base import fence, modules
+from ansible_collections.slipway.platform.plugins.module_utils._base import variables as _variables
+from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import Result, failure, to_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, printable
 from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords, _numbers
 
 Work = Callable[[dict[str, Any], bool, Progress], Result]
@@ -133,9 +134,9 @@ class CoreAction(ActionBase):
         if checked.error_messages:
             return {"failed": True, "msg": printable(mistakes(self.argument_spec, checked), lines=True)}
         # Each run has a private folder of its own.
-        _fence.RUN.path = Path(constants.DEFAULT_LOCAL_TMP, "lease.json")  # type: ignore[attr-defined]
-        _fence.RUN.check(writes=False)
-        _modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
+        fence.RUN.path = Path(constants.DEFAULT_LOCAL_TMP, "lease.json")  # type: ignore[attr-defined]
+        fence.RUN.check(writes=False)
+        modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
         result = to_json(self.work(checked.validated_parameters, self._task.check_mode, _show))
         return result | {"diff": []} if self.diff_if_shown and not self._task.diff else result
 

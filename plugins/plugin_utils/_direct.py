@@ -28,7 +28,7 @@ from ansible.playbook.play_context import PlayContext
 from ansible.plugins.loader import action_loader, callback_loader, connection_loader
 from ansible.template import Templar
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.plugin_utils import _templates
 
 _PLAYBOOKS = Path(__file__).parents[2] / "playbooks"
@@ -61,7 +61,7 @@ def run(argv: Sequence[str], prepared: Any) -> None:
         callbacks = _callbacks()
         if not callbacks or len(hosts := inventory.get_hosts()) != 1:
             return
-        _templates.keep(_artifacts.cache_dir(), writes=True)
+        _templates.keep(build_cache.cache_dir(), writes=True)
         playbook = Playbook.load(str(_PLAYBOOKS / f"{context.CLIARGS['args'][0].removeprefix(_OURS)}.yml"), variable_manager=manager, loader=loader)
         status = _Run(loader, manager, hosts[0], callbacks).play(playbook)
     except Exception:  # such as an undefined variable. Ansible tells best where it is

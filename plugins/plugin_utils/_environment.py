@@ -10,9 +10,9 @@ from typing import Any
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.plugins.lookup import LookupBase
 from ansible.template import Templar
-from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 
 class EnvironmentLookup(LookupBase):

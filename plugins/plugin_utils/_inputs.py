@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import Catalogue
 
 LATER = object()
 """A value that can't be evaluated yet. The module that gets it checks it."""

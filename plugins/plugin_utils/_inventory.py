@@ -14,11 +14,11 @@ from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._inventory import check, files, providers
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Judge, Verdict, variable_of
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.values import UNKNOWN
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import check, files, providers
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Judge, Verdict, variable_of
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.values import UNKNOWN
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.plugin_utils import _inputs, _numbers, _shown
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import evaluated
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible import constants
 from ansible.errors import AnsibleError
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
 _HERE = "Slipway's modules run on the controller"
 

@@ -14,8 +14,8 @@ from datetime import date
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _yaml
-from ansible_collections.slipway.platform.plugins.module_utils._limits import KUBECONFIG, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, read_text
 
 _TEXT = re.compile(r"(?:^|_)(?:versions?|tags?|candidate)\Z", re.IGNORECASE)
 _KINDS: tuple[tuple[type | tuple[type, ...], str], ...] = ((bool, "true or false"), ((int, float), "a number"), (date, "a date"))

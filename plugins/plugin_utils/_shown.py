@@ -19,7 +19,7 @@ from typing import Any
 import jinja2
 from ansible.parsing.vault import VaultHelper, is_encrypted
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Verdict, variable_of
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict, variable_of
 
 try:
     from ansible._internal._datatag._tags import Origin

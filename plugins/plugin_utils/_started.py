@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from ansible import context
-from ansible_collections.slipway.platform.plugins.module_utils._hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 
 
 def started() -> Started:

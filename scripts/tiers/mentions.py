@@ -45,7 +45,7 @@ def without_comments(text: str) -> str:
 
 
 def dotted(lines: str) -> set[str]:
-    """Return the lines that look like `_k8s.task.k8s_apply` or `files.kinds:Volume`, without what follows a colon."""
+    """Return the lines that look like `_delivery.release.task.k8s_apply` or `files.kinds:Volume`, without what follows a colon."""
     return set(_DOTTED.findall(lines))
 
 

@@ -16,13 +16,14 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command
-from ansible_collections.slipway.platform.plugins.module_utils._programs import conda, pins
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import conda, pins
 from ansible_collections.slipway.platform.plugins.plugin_utils._templates import RELEASES
 from support.tree import CHECKOUT
 
 HERE = Path(__file__).parent
-CACHE = _artifacts.cache_dir() / "programs"
+CACHE = build_cache.cache_dir() / "programs"
 TESTS = (
     "tests/unit/callback/test_compiled_once.py",
     "tests/unit/callback/test_report.py",
@@ -47,7 +48,7 @@ def newer_python() -> Path:
 
     if platform.machine() != "x86_64":
         pytest.skip(f"no Python is pinned for {platform.machine()}")
-    return _artifacts.ensure(CACHE, "python", {each.file: each.sha256 for each in pins.PYTHON}, install).path / "bin/python3"
+    return build_cache.ensure(CACHE, "python", {each.file: each.sha256 for each in pins.PYTHON}, install).path / "bin/python3"
 
 
 def packages(lock: Path, python: Path) -> Path:
@@ -55,7 +56,7 @@ def packages(lock: Path, python: Path) -> Path:
         options = ["--require-hashes", "--no-deps", "--no-compile", f"--target={folder}", f"--requirement={lock}"]
         _command.run([str(python), "-m", "pip", "install", *options], deadline=1800, log=log)
 
-    return _artifacts.ensure(CACHE, "python-packages", {"lock": hashlib.sha256(lock.read_bytes()).hexdigest(), "python": str(python.resolve())}, install).path
+    return build_cache.ensure(CACHE, "python-packages", {"lock": hashlib.sha256(lock.read_bytes()).hexdigest(), "python": str(python.resolve())}, install).path
 
 
 def environment(release: str, folder: Path) -> Path:

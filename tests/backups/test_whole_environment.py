@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from backups.world import NAME, STATE, STORE, World
 
 RESTORE = "playbooks/restore.yml"

@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
 from support import score
 from support.tree import CHECKOUT
 
@@ -28,7 +29,7 @@ def packages() -> Path:
         _command.run([sys.executable, "-m", "pip", "install", *options], deadline=1800, log=log)
 
     inputs = {"lock": hashlib.sha256(LOCK.read_bytes()).hexdigest(), "python": platform.python_version()}
-    return _artifacts.ensure(_artifacts.cache_dir() / "programs", "checkov", inputs, install).path
+    return build_cache.ensure(build_cache.cache_dir() / "programs", "checkov", inputs, install).path
 
 
 def rendered(*sources: Path) -> list[dict[str, Any]]:

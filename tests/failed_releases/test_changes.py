@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Changes on a real cluster, each failing at every stage. Then a pod of the old version is deleted. No request may fail.
 
-tests/unit/module_utils/_k8s/test_needs.py plays all changes without pods.
+tests/unit/module_utils/_infra/state/test_needs.py plays all changes without pods.
 SLIPWAY_INVENTORY names the inventory of another embedded cluster, such as `local`. The tests replace its services.
 """
 
@@ -17,7 +17,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
 from support.changes import BEFORE, CHANGES, next_version
 from support.rows import few
 from support.standing import Standing

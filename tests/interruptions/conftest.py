@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _table
+from ansible_collections.slipway.platform.plugins.module_utils._base import table as _table
 from interruptions.world import World, run
 
 TABLE = pytest.StashKey[list[tuple[str, ...]]]()

@@ -11,7 +11,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._http.site import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
 from support.load import load as sending
 from support.standing import Standing
 from support.tree import CHECKOUT

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._login import permissions, provider
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import permissions, provider
 from support import login
 from support.acme import free_ports
 from support.go import program

@@ -13,11 +13,11 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import found, target
-from ansible_collections.slipway.platform.plugins.module_utils._environment import dns
-from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import dns
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import found, target
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from neighbours.world import World
 from support.aws import Aws
 from support.packages import packaged

@@ -11,9 +11,9 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Load
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.primaries import CANARY
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY
 from neighbours.flux import running_flux
 from support.packages import packaged
 from support.tree import CHECKOUT, load_yaml

@@ -11,12 +11,12 @@ import shutil
 import subprocess
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Descriptor
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._sign import cosign
-from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import cosign
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import KeyFile
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from neighbours.flux import LOGIN, NAMESPACE, running_flux

@@ -16,14 +16,17 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command, _podman
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._evidence import mesh as evidence
-from ansible_collections.slipway.platform.plugins.module_utils._evidence import network, run
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Subject
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import history, mesh
-from ansible_collections.slipway.platform.plugins.module_utils._kind.engine import IMPORT, Engine
-from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Subject
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import IMPORT, Engine
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import mesh as evidence
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network, run
 from support import login
 from support.acme import free_ports
 from support.load import load
@@ -55,7 +58,7 @@ SERVICES = [{"name": "hello", "source": "examples/hello", "replicas": 2, "autosc
 @pytest.fixture(scope="module")
 def on(world):
     """Load the images into the nodes, and return the variables that switch the mesh on."""
-    engine, charts = Engine(_command.find("podman", "podman"), _podman.environment(_artifacts.cache_dir())), []
+    engine, charts = Engine(_command.find("podman", "podman"), podman.environment(build_cache.cache_dir())), []
     for name, (folder, program) in CHARTS.items():
         charts.append({"name": name, "chart": str(Path(os.environ["ISTIO_CHARTS"], folder))})
         if program:
@@ -267,7 +270,7 @@ def test_a_rollback_into_the_mesh_stays_open_to_a_gateway_that_has_left(world, c
 def test_the_environment_works_without_istio(world):
     advice = re.findall("if none does, run `(.*?)`", " ".join(world.succeed("site.yml", "--tags", "charts", slipway_charts=[]).split()))
     assert len(advice) == len(CHARTS)
-    path = os.pathsep.join(map(str, (fetch.place("helm", _artifacts.cache_dir()), world.state / "bin")))
+    path = os.pathsep.join(map(str, (fetch.place("helm", build_cache.cache_dir()), world.state / "bin")))
     for command in advice:
         subprocess.run(["/bin/sh", "-c", command], env=os.environ | {"PATH": path, "KUBECONFIG": str(world.kubeconfig)}, check=True)
     assert "if none does" not in world.succeed("site.yml", "--tags", "charts,ingress,secrets", slipway_charts=[])

@@ -9,8 +9,8 @@ import shutil
 from contextlib import contextmanager
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._secrets import store
-from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import from_object
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import from_object
 from support import vault
 from support.load import load
 from support.tree import CHECKOUT

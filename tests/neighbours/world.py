@@ -9,8 +9,8 @@ import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._go import go
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from support.go import program
 from support.standing import Standing
 from support.tree import CHECKOUT
@@ -47,7 +47,7 @@ class World(Standing):
     @staticmethod
     def module_folder(module: str) -> Path:
         """Return the files of a program's Go module, such as its CRDs and its chart."""
-        return go.module_folder(go.find(_artifacts.cache_dir()), _pins(module), module)
+        return go.module_folder(go.find(build_cache.cache_dir()), _pins(module), module)
 
     @contextmanager
     def process(self, argv, **environ):

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Divide the waits of rules, Alertmanager and autoscaler by one factor. TEST_CLOCK=1 keeps the shipped ones.
 
-``tests/unit/module_utils/_observability/test_firing.py`` checks the shipped waits of all rules, with a simulated clock.
+``tests/unit/module_utils/_operations/observability/test_firing.py`` checks the shipped waits of all rules, with a simulated clock.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import json
 import os
 import re
 
-from ansible_collections.slipway.platform.plugins.module_utils._score.scaling import DOWN_SECONDS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.scaling import DOWN_SECONDS
 from support.standing import Standing
 
 FACTOR = int(os.environ.get("TEST_CLOCK", "5"))

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Alerts reach their receiver when their cause is made, and end with it. All causes are made at once, since most alerts wait for minutes by design.
 
-``tests/unit/module_utils/_observability/test_firing.py`` tests all rules, also those whose cause can't be made here.
+``tests/unit/module_utils/_operations/observability/test_firing.py`` tests all rules, also those whose cause can't be made here.
 """
 
 from __future__ import annotations

@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._observability import asleep
-from ansible_collections.slipway.platform.plugins.module_utils._observability.alert import PAGE, TICKET, alert
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import asleep
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import PAGE, TICKET, alert
 from support.browser import SCHEMES, SIZES, Browser, browser
 from support.observability import scene, service
 from support.start_page import StartPage

@@ -15,12 +15,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.records import Record
-from ansible_collections.slipway.platform.plugins.module_utils._dns.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.apply import apply
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.plan import Request
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import Record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import Registry
 from support import aws
 from support.environment import ACCOUNTS, Environment, environment
 from support.kube_api import Fault

@@ -16,8 +16,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._kind import config, node_image
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import config, node_image
 from support.playbooks import HERE, ansible_playbook
 from support.tree import CHECKOUT
 
@@ -62,7 +62,7 @@ def role(**given):
 
 @pytest.fixture(scope="module")
 def image():
-    request = node_image.Request(CHECKOUT / "roles/kind/files", "", "bookworm", "packages", _artifacts.cache_dir())
+    request = node_image.Request(CHECKOUT / "roles/kind/files", "", "bookworm", "packages", build_cache.cache_dir())
     podman("run", "--replace", f"--name={NAME}", "--network=none", "--entrypoint=sh", node_image.ensure(request, print).image, "-euc", AS_UPSTREAM)
     podman("commit", '--change=ENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]', "--change=CMD []", NAME, f"localhost/{NAME}")
     podman("rm", NAME)

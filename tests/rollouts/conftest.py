@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _table
+from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from rollouts.world import Lane
 
 
@@ -29,5 +29,5 @@ def row(record_property):
 def pytest_terminal_summary(terminalreporter):
     reports = [*terminalreporter.getreports("passed"), *terminalreporter.getreports("failed")]
     rows = [value for report in sorted(reports, key=lambda each: each.nodeid) for name, value in report.user_properties if name == "row"]
-    for line in _table.lines(("VERSION", "OUTCOME", "SECONDS", "ITS REQUESTS", "FAILED REQUESTS", "REASON"), rows) if rows else ():
+    for line in table.lines(("VERSION", "OUTCOME", "SECONDS", "ITS REQUESTS", "FAILED REQUESTS", "REASON"), rows) if rows else ():
         terminalreporter.write_line(line)

@@ -17,9 +17,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _command
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca.authority import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca.wanted import Leaf, Request
+from ansible_collections.slipway.platform.plugins.module_utils._base import command
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf, Request
 from support.go import program
 
 _SOURCE = Path(__file__).parent / "pebble"
@@ -95,7 +95,7 @@ def running(folder: Path, environ: dict[str, str] | None = None, **settings: Any
 @contextmanager
 def _process(argv: list[Any], log: Path, port: int, environ: dict[str, str] | None = None) -> Iterator[None]:
     with log.open("wb") as output:
-        process = subprocess.Popen(_command.tethered([str(each) for each in argv]), stdout=output, stderr=output, env={**os.environ, **(environ or {})})
+        process = subprocess.Popen(command.tethered([str(each) for each in argv]), stdout=output, stderr=output, env={**os.environ, **(environ or {})})
     try:
         _wait(port, log, process)
         yield

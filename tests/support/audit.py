@@ -10,12 +10,12 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, cast
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._audit import people, result, run
-from ansible_collections.slipway.platform.plugins.module_utils._audit.answer import Answer, Fact, State
-from ansible_collections.slipway.platform.plugins.module_utils._audit.snapshot import Scene, Snapshot
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import BUILT_IN, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import people, result, run
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Answer, Fact, State
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene, Snapshot
 from support.kube_api import KubeApi, Object
 from support.tree import CHECKOUT
 

@@ -12,8 +12,8 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from support import aws
 
 from simulator.backend import Backend

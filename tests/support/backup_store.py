@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._backup.settings import Given
-from ansible_collections.slipway.platform.plugins.module_utils._backup.store import ensure, store
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import ensure, store
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from support import kube_api

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.load import Counts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Counts
 
 
 class Clients:

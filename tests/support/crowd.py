@@ -12,12 +12,12 @@ from functools import cache
 from itertools import pairwise
 from statistics import NormalDist
 
-from ansible_collections.slipway.platform.plugins.module_utils._rollout import measure
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.counts import Counts, total
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.judge import BAD, GOOD
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.state import Stage, State
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.strategy import Strategy
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.traffic import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import measure
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.counts import Counts, total
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.judge import BAD, GOOD
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.state import Stage, State
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.traffic import Gateway
 
 BOUNDS = (0.01, 0.025, 0.05, 0.1, 0.2, 0.3, 0.5, 1, 2, 5, 10)
 PODS, TICK, HOUR = 10, 5, 3600

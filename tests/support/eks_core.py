@@ -12,8 +12,9 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._aws.eks import (
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import (
     addons,
     cluster,
     entries,
@@ -23,7 +24,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._aws.eks import (
     options,
     pod_identity,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
 from support import aws, eks
 
 from simulator.eks.state import Timing

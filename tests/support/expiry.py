@@ -7,9 +7,9 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._certificates import run
-from ansible_collections.slipway.platform.plugins.module_utils._certificates.options import OPTIONS, Request
-from ansible_collections.slipway.platform.plugins.module_utils._certificates.plan import Context
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import run
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OPTIONS, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.serialization import Encoding

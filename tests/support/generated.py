@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._score.service_info import gather
-from ansible_collections.slipway.platform.plugins.module_utils._secrets import ensure, store
-from ansible_collections.slipway.platform.plugins.module_utils._secrets.model import to_object
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import ensure, store
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import to_object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from support import score
 
 T = TypeVar("T")

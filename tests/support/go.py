@@ -7,11 +7,11 @@ from __future__ import annotations
 import functools
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._go import programs
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import programs
 
 
 @functools.cache
 def program(source: Path, name: str, package: str = ".", extends: str = "") -> Path:
-    request = programs.Request(source, (programs.Program(name, package, extends),), _artifacts.cache_dir())
+    request = programs.Request(source, (programs.Program(name, package, extends),), build_cache.cache_dir())
     return Path(programs.ensure(request, False, print).programs[name].path)

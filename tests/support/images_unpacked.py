@@ -9,8 +9,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._image import catalog, debian
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import catalog, debian
 from support.tree import CHECKOUT
 
 ROLES = CHECKOUT / "roles"
@@ -19,7 +19,7 @@ ROLES = CHECKOUT / "roles"
 def programs(described: Mapping[str, Any], root: Path, names: Sequence[str]) -> list[Path]:
     """Unpack an image. Replace the named programs with scripts that start them with the image's own C library, which may be newer than this machine's."""
     image = debian.Image.from_params(described)
-    kept = catalog.keep(catalog.Request([image], _artifacts.cache_dir())).images[image.name]
+    kept = catalog.keep(catalog.Request([image], build_cache.cache_dir())).images[image.name]
     root.mkdir()
     layer = max(Path(kept.layout).glob("blobs/*/*"), key=lambda blob: blob.stat().st_size)
     subprocess.run(["tar", "--extract", "--no-same-owner", f"--file={layer}", f"--directory={root}"], check=True)

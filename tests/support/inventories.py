@@ -14,10 +14,10 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible.vars.manager import VariableManager
-from ansible_collections.slipway.platform.plugins.module_utils._environment import checks
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.findings import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._inventory.variables import Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.plugin_utils import _inventory
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import evaluated
 from support import score

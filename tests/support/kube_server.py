@@ -27,7 +27,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from support import pki
 from support.packages import packaged
 

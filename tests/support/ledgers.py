@@ -11,17 +11,17 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._http.transport import Pool, trust
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._oci import names
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import ledger, record, statements
-from ansible_collections.slipway.platform.plugins.module_utils._promotion.plan import Change, Plan, Saved, State
-from ansible_collections.slipway.platform.plugins.module_utils._promotion.share import Shared
-from ansible_collections.slipway.platform.plugins.module_utils._sign import attached, dsse
-from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
-from ansible_collections.slipway.platform.plugins.module_utils._sign.statement import PAYLOAD_TYPE, Statement, Subject, encode
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, record, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.share import Shared
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, dsse
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import KeyFile
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from cryptography.hazmat.primitives.asymmetric import ec
 from support.kube_api import KubeApi, running
 from support.registry import FakeRegistry, serve

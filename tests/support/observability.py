@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Endpoint, Scene, Service
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Endpoint, Scene, Service
 
 
 def service(name: str = "hello", **more: Any) -> Service:

@@ -6,11 +6,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 
-_CACHE = _artifacts.cache_dir()  # before a test moves the cache
+_CACHE = build_cache.cache_dir()  # before a test moves the cache
 
 
 def packaged(name: str, program: str = "") -> Path:

@@ -10,10 +10,10 @@ import sys
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command
-from ansible_collections.slipway.platform.plugins.module_utils._go import go
-from ansible_collections.slipway.platform.plugins.module_utils._hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._project.task import project
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import project
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from support.tree import CHECKOUT
 
 # Stands for each program in turn. ``python3 -m venv`` creates a folder with the same stand-ins, as the real one does with pip.
@@ -94,7 +94,7 @@ class Pipeline:
 
 def _installed(name: str, *argv: str | Path) -> Path:
     """Return a program from the project's cache. The command ``argv`` installs it into the folder that ``{}`` stands for."""
-    folder = _artifacts.cache_dir() / "pipelines" / argv[-1].replace("/", "-")
+    folder = build_cache.cache_dir() / "pipelines" / argv[-1].replace("/", "-")
     program = folder / name
     if not program.exists():
         folder.mkdir(parents=True, exist_ok=True)
@@ -106,9 +106,9 @@ def _installed(name: str, *argv: str | Path) -> Path:
 def gitlab_ci_local() -> Path:
     """The newest release that runs on Debian 12's Node.js."""
     for name in ("npm", "rsync"):
-        _command.find(name, name)
+        command.find(name, name)
     return _installed("node_modules/.bin/gitlab-ci-local", "npm", "install", "--no-fund", "--no-audit", "--prefix", "{}", "gitlab-ci-local@4.62.0")
 
 
 def actionlint() -> Path:
-    return _installed("actionlint", go.find(_artifacts.cache_dir()).go, "install", "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12")
+    return _installed("actionlint", go.find(build_cache.cache_dir()).go, "install", "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12")

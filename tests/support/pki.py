@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._x509 import read
-from ansible_collections.slipway.platform.plugins.module_utils._x509.certificate import Certificate
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import read
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519

@@ -11,11 +11,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
-from ansible_collections.slipway.platform.plugins.module_utils._image import catalog, debian
-from ansible_collections.slipway.platform.plugins.module_utils._postgres import versions
-from ansible_collections.slipway.platform.plugins.module_utils._postgres.psql import COMMAND
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import versions
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import COMMAND
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import catalog, debian
 from support.roles import variable
 
 from simulator.world.postgres.programs import Programs, unprivileged
@@ -35,7 +35,7 @@ def unpacked(major: int, more: Sequence[str] = ()) -> Iterator[Programs]:
     """
     params = variable("postgres", "__postgres_images[0]", __postgres_version=chosen(major))
     image = debian.Image.from_params(params | {"packages": list(dict.fromkeys([*params["packages"], *more]))})
-    kept = catalog.keep(catalog.Request([image], _artifacts.cache_dir())).images[image.name]
+    kept = catalog.keep(catalog.Request([image], build_cache.cache_dir())).images[image.name]
     layer = max(Path(kept.layout).glob("blobs/*/*"), key=lambda blob: blob.stat().st_size)
     with tempfile.TemporaryDirectory(prefix=f"postgresql-{major}-") as name:
         root = Path(name)

@@ -12,10 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._go import go
-from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from support.relabelling import META
 
 Config = dict[str, Any]
@@ -27,13 +27,13 @@ _SETTINGS = {"interval": "scrape_interval", "path": "metrics_path", "scheme": "s
 @functools.cache
 def definitions(*kinds: str) -> list[Config]:
     """The CustomResourceDefinitions from the operator's Go module; without ``kinds``, those of monitors and rules."""
-    module = go.module_folder(go.find(_artifacts.cache_dir()), Path(__file__).with_name("operator"), "github.com/prometheus-operator/prometheus-operator")
+    module = go.module_folder(go.find(build_cache.cache_dir()), Path(__file__).with_name("operator"), "github.com/prometheus-operator/prometheus-operator")
     plurals = [re.sub("ss$", "ses", f"{kind.lower()}s") for kind in kinds or (*_KINDS, "PrometheusRule")]
     return [yaml.load((module / f"example/prometheus-operator-crd/monitoring.coreos.com_{name}.yaml").read_text(), yaml.CSafeLoader) for name in plurals]
 
 
 def promtool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
-    program = fetch.program("promtool", _artifacts.cache_dir(), Ticker(print))
+    program = fetch.program("promtool", build_cache.cache_dir(), Ticker(print))
     return subprocess.run([program, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False)
 
 

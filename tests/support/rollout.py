@@ -9,13 +9,13 @@ import re
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 
-from ansible_collections.slipway.platform.plugins.module_utils._errors import CommandFailed
-from ansible_collections.slipway.platform.plugins.module_utils._evidence.subject import Cluster
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.wait import POLL_SECONDS
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.run import World
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.traffic import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import POLL_SECONDS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.run import World
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.traffic import Gateway
 from support import score
 
 EPOCH = 1_700_000_000

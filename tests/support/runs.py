@@ -10,10 +10,10 @@ from datetime import UTC, datetime
 from hashlib import sha256
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._findings import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._report.board import Board, board
-from ansible_collections.slipway.platform.plugins.module_utils._report.record import Recorder
-from ansible_collections.slipway.platform.plugins.module_utils._report.run import Ended, Judged, Outcome, Run, Service, Told
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.board import Board, board
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.record import Recorder
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.run import Ended, Judged, Outcome, Run, Service, Told
 
 AT = datetime(2026, 12, 24, 10, 15, tzinfo=UTC)
 DIFF = """--- before: ConfigMap shop/hello

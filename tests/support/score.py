@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._score.manifests import Rendered, Request, render_request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import Rendered, Request, render_request
 
 GOLDEN = Path(__file__).resolve().parents[1] / "golden" / "score"
 DIGEST = "sha256:" + "a" * 64

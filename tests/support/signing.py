@@ -10,12 +10,12 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._http.transport import Pool, trust
-from ansible_collections.slipway.platform.plugins.module_utils._oci import names
-from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Descriptor
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._sign.keys import KeyFile
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.keys import KeyFile
 from cryptography.hazmat.primitives.asymmetric import ec
 from support.registry import FakeRegistry
 

@@ -8,18 +8,18 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import night
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._sleep.steps import Sleeper
-from ansible_collections.slipway.platform.plugins.module_utils._sleep.switches import Scope
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.steps import Sleeper
+from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.switches import Scope
 from support.kube_api import KubeApi, whole
 
 EVENING = datetime(2026, 12, 1, 19, 7, tzinfo=UTC)
 OURS, OF_A_ROLE = {"app.kubernetes.io/managed-by": "slipway"}, {"applyset.kubernetes.io/part-of": "a-set"}
-MARKER = f"/apis/apps/v1/namespaces/shop/deployments/{night.MARKER}"
+MARKER = f"/apis/apps/v1/namespaces/shop/deployments/{sleep_record.MARKER}"
 
 
 class Cluster:

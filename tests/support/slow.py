@@ -21,7 +21,7 @@ STARTERS = {
     "support.aws.running",
     "support.vault.running",
     "support.world.running",
-    "ansible_collections.slipway.platform.plugins.module_utils._go.go.find",
+    "ansible_collections.slipway.platform.plugins.module_utils._images.go.go.find",
     "simulator.rehearsal.process.start",
     "simulator.world.postgres.programs.find",
 }

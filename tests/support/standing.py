@@ -10,9 +10,10 @@ import subprocess
 from functools import cached_property
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _podman
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
 
@@ -68,7 +69,7 @@ class Standing:
         return _output(self.argv(*words), input=stdin, timeout=self.command_seconds)
 
     def podman(self, *words: str, check: bool = True) -> str:
-        return _output(["podman", *words], check, env=os.environ | _podman.environment(_artifacts.cache_dir()), timeout=self.command_seconds)
+        return _output(["podman", *words], check, env=os.environ | podman.environment(build_cache.cache_dir()), timeout=self.command_seconds)
 
 
 def _output(argv: list[str], check: bool = True, **options) -> str:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 
 POSSIBLE = {
     "cluster": ["kind", "eks"],

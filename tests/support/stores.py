@@ -15,8 +15,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-from ansible_collections.slipway.platform.plugins.module_utils._observability import alerts, start_page
-from ansible_collections.slipway.platform.plugins.module_utils._observability.inputs import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, start_page
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Scene
 from support.acme import free_ports
 from support.collecting import VICTORIA, get, running
 from support.go import program

@@ -7,16 +7,16 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._k8s import release as releases
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.task import release_request
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import rejections, statements
-from ansible_collections.slipway.platform.plugins.module_utils._rollout import task
-from ansible_collections.slipway.platform.plugins.module_utils._sign import attached
-from ansible_collections.slipway.platform.plugins.module_utils._sign.statement import Statement, Subject
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import rejections, statements
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release_request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import task
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import Statement, Subject
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from cryptography.hazmat.primitives import serialization
 from support import actions, score, signing
 from support.rollout import SCORE

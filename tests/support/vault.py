@@ -16,11 +16,11 @@ from typing import Any
 
 import pytest
 import requests
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca.authority import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca.wanted import Leaf, Request
-from ansible_collections.slipway.platform.plugins.module_utils._programs import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf, Request
 from support import waiting
 from support.tree import CHECKOUT
 
@@ -89,7 +89,7 @@ def running(folder: Path) -> Iterator[Server]:
     """An unsealed server with KV version 2 at ``secret``, which refuses writes without check-and-set."""
     if not fetch.available("vault"):
         pytest.skip("conda-forge has no Vault for this architecture")
-    program = fetch.program("vault", _artifacts.cache_dir(), Ticker(lambda _line: None))
+    program = fetch.program("vault", build_cache.cache_dir(), Ticker(lambda _line: None))
     authority = ensure(Request(folder / "tls", (Leaf("vault", ("localhost",), ("127.0.0.1",), 1),), "test", 2, permitted=()))
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]

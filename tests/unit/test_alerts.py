@@ -8,8 +8,8 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._certificates.model import CODES
-from ansible_collections.slipway.platform.plugins.module_utils._certificates.report.textfile import FAMILIES
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import CODES
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report.textfile import FAMILIES
 from support.tree import CHECKOUT
 
 FOREIGN = {"node_textfile_mtime_seconds"}

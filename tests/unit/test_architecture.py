@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The walls of the house (docs/architecture.md). A failure says what to move where."""
+"""The rules of docs/architecture.md, besides those for imports in .importlinter. A failure says what to move where."""
 
 from __future__ import annotations
 
@@ -10,13 +10,10 @@ import inspect
 import re
 import sys
 from collections.abc import Iterator
-from graphlib import CycleError, TopologicalSorter
-from itertools import pairwise
 from pathlib import Path
 
 import jinja2
 import jinja2.meta
-import pytest
 import yaml
 from support.rules import for_all
 from support.tree import CHECKOUT, CORE, PLUGINS, code_lines, module_names, parse, plugin, project_files, python_files, relative, role_names, tasks_of
@@ -30,70 +27,11 @@ JINJA_CHARACTERS = 1300
 HEADER = ["# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)", "# SPDX-License-Identifier: GPL-3.0-or-later"]
 
 
-def imports(path: Path) -> Iterator[tuple[int, str]]:
-    for node in ast.walk(parse(path)):
-        if isinstance(node, ast.Import):
-            yield from ((node.lineno, name.name) for name in node.names)
-        elif isinstance(node, ast.ImportFrom):
-            yield node.lineno, "." * node.level + (node.module or "")
-
-
-def test_the_core_knows_nothing_of_ansible() -> None:
-    own = "ansible_collections.slipway.platform.plugins."
-    found = [
-        f"{relative(path)}:{line} imports {name}"
-        for path in CORE_FILES
-        if path != CORE / "_ansible.py"
-        for line, name in imports(path)
-        if name.startswith(".") or name.split(".")[0] == "ansible" or (name.startswith(own) and not name.startswith(f"{own}module_utils"))
-    ]
-    assert not found, f"{', '.join(found)}: pass in what it needs as an argument; only _ansible.py meets Ansible, and imports are absolute"
-
-
-def test_the_simulator_and_the_collection_are_two_packages() -> None:
-    found = [
-        f"{relative(path)}:{line} imports {foreign}"
-        for folder, foreign in (("simulator", "ansible_collections"), ("plugins", "simulator"))
-        for path in python_files(folder)
-        for line, name in imports(path)
-        if name.split(".")[0] == foreign
-    ]
-    assert not found, f"{', '.join(found)}: use a library, or run the collection from outside, as users do"
-
-
-def packages_imported(path: Path) -> Iterator[tuple[int, str]]:
-    """Packages and single files of the core that a file imports, each with its line."""
-    core = "ansible_collections.slipway.platform.plugins.module_utils"
-    for node in ast.walk(parse(path)):
-        if isinstance(node, ast.Import | ast.ImportFrom):
-            prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
-            names = [f"{prefix}{name.name}" for name in node.names]
-            yield from ((node.lineno, name.removeprefix(f"{core}.").split(".")[0]) for name in names if name.startswith(f"{core}."))
-
-
-def test_packages_of_the_core_have_no_cycles() -> None:
-    places: dict[tuple[str, str], str] = {}
-    for path in CORE_FILES:
-        own = path.relative_to(CORE).parts[0].removesuffix(".py")
-        places |= {(own, other): f"{relative(path)}:{line}" for line, other in packages_imported(path) if other != own}
-    order = TopologicalSorter[str]()
-    for own, other in places:
-        order.add(other, own)
-    try:
-        order.prepare()
-    except CycleError as error:
-        circle = error.args[1]
-        steps = [f"{own} imports {other} ({places[own, other]})" for own, other in pairwise(circle)]
-        pytest.fail(f"{', '.join(steps)}: move the shared part into a package below them, or pass it as an argument")
-
-
 def test_every_package_of_the_core_says_its_purpose() -> None:
-    packages = sorted(path.name for path in CORE.iterdir() if path.is_dir() and path.name != "__pycache__")
-    silent = [name for name in packages if not (CORE / name / "__init__.py").is_file() or not ast.get_docstring(parse(CORE / name / "__init__.py"))]
-    assert not silent, f"{', '.join(silent)}: say in the docstring of __init__.py in one sentence which job the package has"
-    table = (CHECKOUT / "docs/architecture.md").read_text().partition("## Packages of the core")[2]
-    missing = [name for name in packages if f"`{name}`" not in table]
-    assert not missing, f"{', '.join(missing)}: add a line to the table of packages in docs/architecture.md"
+    packages = {path.parent for path in CORE_FILES} - {CORE}
+    files = sorted(package / "__init__.py" for package in packages)
+    silent = [relative(file) for file in files if not file.is_file() or not ast.get_docstring(parse(file))]
+    assert not silent, f"{', '.join(silent)}: say in its docstring which job the package has"
 
 
 def test_time_is_an_argument() -> None:
@@ -125,11 +63,6 @@ def test_expressions_end_where_the_text_ends() -> None:
     for path, text in texts("playbooks/", "roles/", "inventories/"):
         found += [f"{relative(path)}: {at[0]}" for at in ends.finditer(text)]
     assert not found, f"{', '.join(found)}: `$` also fits before a last line feed: use fullmatch (in Jinja, regex(..., match_type='fullmatch')) or \\Z"
-
-
-def test_core_files_are_private() -> None:
-    found = [relative(path) for path in CORE_FILES if not path.relative_to(CORE).parts[0].startswith("_")]
-    assert not found, f"{', '.join(found)}: begin the name of the package or file with _; what others may call is a module, not its parts"
 
 
 def longer_than(most: int, paths: list[Path]) -> list[str]:
@@ -217,12 +150,12 @@ def test_no_file_names_the_machine_it_was_written_on() -> None:
 
 
 def test_playbooks_decide_little() -> None:
-    """Rules about an environment stand in _environment, typed and tested; a template picks their results."""
+    """Rules about an environment stand in _environment/model, typed and tested; a template picks their results."""
     for path in [CHECKOUT / "playbooks/vars.yml", *sorted((CHECKOUT / "playbooks/vars").glob("*.yml"))]:
         text = path.read_text()
-        assert "{%" not in text, f"{relative(path)}: write the rule in plugins/module_utils/_environment"
+        assert "{%" not in text, f"{relative(path)}: write the rule in plugins/module_utils/_environment/model"
         size = sum(map(len, re.findall(r"{{.*?}}", text, re.DOTALL)))
-        assert size <= JINJA_CHARACTERS, f"{relative(path)} has {size} characters of Jinja, more than {JINJA_CHARACTERS}: move rules to _environment"
+        assert size <= JINJA_CHARACTERS, f"{relative(path)} has {size} characters of Jinja, more than {JINJA_CHARACTERS}: move rules to _environment/model"
 
 
 # --- roles

@@ -16,10 +16,10 @@ import pytest
 import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
-from ansible_collections.slipway.platform.plugins.module_utils._aws.acm import issued
-from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._aws.route53.options import Place
-from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import issued
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import Place
 from moto.acm.models import acm_backends
 from support import aws, kube_api, pki
 from support.aws_lists import Lists

@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._aws.options import CONNECTION
-from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import OWN_REPOSITORIES
-from ansible_collections.slipway.platform.plugins.module_utils._oci.access import OPTIONS
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import OPTIONS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES
 from support.rules import for_all
 from support.steps import brought_in
 from support.tree import CHECKOUT, documentation, load_yaml, module_names, plugin, role_names, tasks_of

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._servers.manifests import manifests
-from ansible_collections.slipway.platform.plugins.module_utils._servers.model import Instance
-from ansible_collections.slipway.platform.plugins.module_utils._servers.task import describe
-from ansible_collections.slipway.platform.plugins.module_utils._servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.manifests import manifests
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.model import Instance
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.task import describe
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from support.actions import run
 from support.environments import Environment
 from support.playbooks import ansible_playbook

@@ -7,12 +7,12 @@ import shutil
 import stat
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._gates import policy
-from ansible_collections.slipway.platform.plugins.module_utils._hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._project.files import GUESTS
-from ansible_collections.slipway.platform.plugins.module_utils._project.guests.task import SIGNERS, guests
-from ansible_collections.slipway.platform.plugins.module_utils._run.task import results, results_info
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run.task import results, results_info
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.guests.task import SIGNERS, guests
 from support.environments import Environment
 from support.kube_api import running
 from support.tree import CHECKOUT, load_yaml

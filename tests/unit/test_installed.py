@@ -10,7 +10,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.machine import PROGRAMS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.machine import PROGRAMS
 from support.documents import calls
 from support.installed import User, built_file, free_ports
 from support.tree import CHECKOUT

@@ -8,11 +8,11 @@ import json
 import re
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._charts.makers import CHARTS
-from ansible_collections.slipway.platform.plugins.module_utils._environment import charts, dns, gateway, secrets, velero
-from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, dns, gateway, secrets, velero
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.catalog import CHARTS
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support.inventories import of_folder
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT, load_yaml

@@ -9,7 +9,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
 from support import prod as stand_in
 from support import score
 from support.playbooks import ansible_playbook

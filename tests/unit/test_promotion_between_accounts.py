@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._oci import names
-from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Layout
-from ansible_collections.slipway.platform.plugins.module_utils._oci.push import push_layout
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import actions, kube_api

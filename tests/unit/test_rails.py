@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.machine import PROGRAMS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.machine import PROGRAMS
 from packaging.specifiers import SpecifierSet
 from support.tree import CHECKOUT, load_yaml, project_files, relative
 
@@ -72,7 +72,7 @@ def test_an_execution_environment_gets_the_same() -> None:
 
 def test_every_program_that_is_looked_for_is_installed() -> None:
     essential = {"apt", "dpkg"}
-    wanted = {f"_environment/machine.py ({program})": package for program, package in PROGRAMS.items()}
+    wanted = {f"_environment/model/machine.py ({program})": package for program, package in PROGRAMS.items()}
     for path in project_files():
         if relative(path).startswith("plugins/") and path.suffix == ".py":
             wanted |= {f"{relative(path)} ({program})": package for program, package in re.findall(r'find\("([\w-]+)", "([\w-]+)"\)', path.read_text())}

@@ -15,10 +15,10 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleError
 from ansible.template import trust_as_template
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import ledger, statements
-from ansible_collections.slipway.platform.plugins.module_utils._sign import dsse
-from ansible_collections.slipway.platform.plugins.module_utils._sign.statement import PAYLOAD_TYPE, Statement, Subject, encode
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import dsse
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import PAYLOAD_TYPE, Statement, Subject, encode
 from cryptography.hazmat.primitives import serialization
 from support.environments import Environment as Inventory
 from support.playbooks import ansible_playbook

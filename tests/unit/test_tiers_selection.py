@@ -114,7 +114,11 @@ def test_lint_names_what_only_a_linter_reads(path, said):
 def test_changes_in_this_checkout():
     found = Selection(suites.load(), *changes.contents(suites.CHECKOUT))
     of_the_node_image = {"conformance", "kind-build"}
-    for module, expected in {"_k8s/client": {"backups", "unit-backup"}, "_dumps/programs": {"backups"}, "_sleep/steps": {"playbooks"}}.items():
+    for module, expected in {
+        "_clients/k8s/client": {"backups", "unit-backup"},
+        "_data/postgres/dumps/programs": {"backups"},
+        "_operations/sleep/steps": {"playbooks"},
+    }.items():
         changed = [f"{CORE}/{module}.py"]
         assert names(found.selected(changed)) & (expected | of_the_node_image) == expected
         assert names(found.spared(changed)) == of_the_node_image

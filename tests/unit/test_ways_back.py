@@ -3,7 +3,7 @@
 """The playbooks publish nothing of a failed promotion, tell the registry of a rollback without a key, and lift a rejection."""
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._promotion import stays
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import stays
 from support import prod as stand_in
 from support import signing
 

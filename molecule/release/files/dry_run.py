@@ -17,11 +17,11 @@ from ansible.plugins.loader import init_plugin_loader  # noqa: E402
 
 init_plugin_loader()  # for the templates of roles
 
-from ansible_collections.slipway.platform.plugins.module_utils._errors import SlipwayError  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.kinds import pod_of  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._secrets import store  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import pod_of  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store  # noqa: E402
 from support import generated, inventories  # noqa: E402
 
 

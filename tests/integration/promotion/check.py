@@ -32,16 +32,16 @@ import bcrypt
 ROOT = Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests")]
 
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._debian import apt  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._image_copy.model import Image, Promoted, Request  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._image_copy.promote import promote  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca.authority import ensure  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca.wanted import Request as Certificates  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._oci.access import Access  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._oci.credentials import Credential, Keychain, config_json  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest, Reference  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, Keychain, config_json  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Promoted, Request  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Request as Certificates  # noqa: E402
 from support import go, images  # noqa: E402
 from support.registry import FakeRegistry  # noqa: E402
 
@@ -138,7 +138,7 @@ def push(fake: FakeRegistry, real: Registry, repository: str) -> None:
 def check(folder: Path) -> None:
     ensure(Certificates.from_params(_certificates(folder)))
     # Installing the package would start a server on this machine.
-    (package,) = apt.download("bookworm", ["docker-registry"], folder, _artifacts.cache_dir(), folder / "apt.log")
+    (package,) = apt.download("bookworm", ["docker-registry"], folder, build_cache.cache_dir(), folder / "apt.log")
     subprocess.run(["dpkg-deb", "--extract", package, folder], check=True)
     (folder / "htpasswd").write_text(f"{USER}:{bcrypt.hashpw(PASSWORD.encode(), bcrypt.gensalt(5)).decode()}\n")
     fake = FakeRegistry()

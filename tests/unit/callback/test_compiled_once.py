@@ -52,7 +52,7 @@ def test_a_second_run_compiles_only_the_templates_of_the_user(tmp_path: Path) ->
     assert always.count("<template>") > once.count("<template>"), "tasks share the templates of a run"
     assert once.count(OURS) > again.count(OURS) == 0
     assert once.count("<string>") > again.count("<string>") + 100, "the methods of dataclasses"
-    assert not [each for each in again if "/module_utils/_inventory/" in each]
+    assert not [each for each in again if "/module_utils/_environment/inventory/" in each]
     kept = tmp_path / "slipway/templates"
     assert kept.stat().st_mode & 0o777 == 0o600
     assert SECRET.encode() not in kept.read_bytes()

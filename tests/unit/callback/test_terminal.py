@@ -20,8 +20,8 @@ from support.tree import CHECKOUT
 
 ACTION = """
 from dataclasses import make_dataclass
-from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Passing
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 def work(params, check_mode, progress):

@@ -9,8 +9,8 @@ from itertools import product
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.applyset import ApplySet
-from ansible_collections.slipway.platform.plugins.module_utils._observability.metrics_server import Cluster, wanted
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.metrics_server import Cluster, wanted
 from support import kube_api
 from support.actions import run
 from support.kube_api import Fault

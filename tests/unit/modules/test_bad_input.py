@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._oci.credentials import Credential, config_json
-from ansible_collections.slipway.platform.plugins.module_utils._sign.public import pem
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, config_json
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import images, signing
 from support.actions import run

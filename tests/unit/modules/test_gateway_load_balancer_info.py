@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._aws import gateway
-from ansible_collections.slipway.platform.plugins.module_utils._aws.connection import Aws
-from ansible_collections.slipway.platform.plugins.module_utils._aws.options import access
-from ansible_collections.slipway.platform.plugins.module_utils._clock import Clock
-from ansible_collections.slipway.platform.plugins.module_utils._errors import NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import access
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws import gateway
 from support import aws, kube_api
 from support.actions import run
 from support.kube_api import KubeApi

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from support.actions import run
 
 pytestmark = pytest.mark.slow
@@ -28,11 +28,11 @@ PROGRAMS = [{"name": "app"}, {"name": "tool", "package": "example.org/tool"}]
 @pytest.fixture
 def source(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A Go module, and a cache without programs; Go's own cache is the usual one, or each test would compile the standard library."""
-    go = _artifacts.cache_dir() / "go"
+    go = build_cache.cache_dir() / "go"
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     go.mkdir(parents=True, exist_ok=True)
-    _artifacts.cache_dir().mkdir(parents=True)
-    (_artifacts.cache_dir() / "go").symlink_to(go)
+    build_cache.cache_dir().mkdir(parents=True)
+    (build_cache.cache_dir() / "go").symlink_to(go)
     for name, content in FILES.items():
         path = tmp_path / "source" / name
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.action.kind_node_image import ActionModule
-from ansible_collections.slipway.platform.plugins.module_utils._kind import node_image
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import node_image
 
 
 def test_a_build_in_the_background_needs_no_more_options_than_another(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -12,18 +12,18 @@ from types import SimpleNamespace
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment import stack
-from ansible_collections.slipway.platform.plugins.module_utils._environment.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._environment.settings import Settings
-from ansible_collections.slipway.platform.plugins.module_utils._errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._monitoring import logs
-from ansible_collections.slipway.platform.plugins.module_utils._monitoring.metrics import Metrics
-from ansible_collections.slipway.platform.plugins.module_utils._observability import pickup
-from ansible_collections.slipway.platform.plugins.module_utils._rollout import queries
-from ansible_collections.slipway.platform.plugins.module_utils._rollout.strategy import Query
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
+from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import queries
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Query
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import stack
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import pickup
 from support import kube_api, loki
 from support.actions import run
 from support.serving import Handler, serving, silent_port

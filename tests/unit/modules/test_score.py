@@ -72,7 +72,7 @@ def test_render_without_an_image() -> None:
 
 
 def test_settings_have_the_defaults_of_the_core() -> None:
-    from ansible_collections.slipway.platform.plugins.module_utils._score import inputs, options
+    from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs, options
 
     core = inputs.settings("", "")
     for name, option in options.SETTINGS.items():

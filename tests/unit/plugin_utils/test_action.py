@@ -13,8 +13,8 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Denied
-from ansible_collections.slipway.platform.plugins.module_utils._terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action, end_with_the_run
 from support.actions import run_action
 

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._go import programs
-from ansible_collections.slipway.platform.plugins.module_utils._programs.pins import POSTGRES
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads.pins import POSTGRES
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import programs
 from support import postgres
 from support.roles import variable
 from support.tree import CHECKOUT
@@ -25,7 +25,7 @@ FILES = CHECKOUT / "roles/postgres/files"
 
 def compiled() -> str:
     wanted = tuple(programs.Program(**each) for each in variable("postgres", "__postgres_exporter_programs"))
-    request = programs.Request(FILES / "exporter", wanted, _artifacts.cache_dir(), variable("postgres", "__postgres_exporter_symbols"))
+    request = programs.Request(FILES / "exporter", wanted, build_cache.cache_dir(), variable("postgres", "__postgres_exporter_symbols"))
     return programs.ensure(request, False, lambda _line: None).programs["exporter"].path
 
 
@@ -45,7 +45,7 @@ def scraped(server: postgres.Server, log: Path) -> str:
 
 @pytest.mark.parametrize("major", POSTGRES)
 def test_no_metric_is_missing_and_no_query_fails(major: int, tmp_path: Path) -> None:
-    core = "".join((CHECKOUT / "plugins/module_utils/_observability" / name).read_text() for name in ("alerts.py", "boards.py"))
+    core = "".join((CHECKOUT / "plugins/module_utils/_operations/observability" / name).read_text() for name in ("alerts.py", "boards.py"))
     figures = yaml.safe_load((FILES / "backup/metrics.yml").read_text())["slipway_backup"]["metrics"]
     asked = {*re.findall(r"\bpg_\w+", core), *(f"slipway_backup_{name}" for each in figures for name in each)}
     with postgres.unpacked(major) as unpacked, postgres.home() as home, postgres.serving(unpacked, home) as server:

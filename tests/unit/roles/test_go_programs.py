@@ -7,8 +7,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts, _command
-from ansible_collections.slipway.platform.plugins.module_utils._go import go
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import go
 from support.tree import CHECKOUT
 
 FILES = CHECKOUT / "roles/kind/files"
@@ -25,7 +25,7 @@ FILES = CHECKOUT / "roles/kind/files"
     ids=["agents", "snapshots", "kubestate", "upstream"],
 )
 def test_go_tests_pass(module: Path, packages: list[str]) -> None:
-    toolchain = go.find(_artifacts.cache_dir())
+    toolchain = go.find(build_cache.cache_dir())
     argv = [toolchain.go, "test", "-vet=off", *go.FLAGS, *packages]
-    printed = _command.run(argv, deadline=1200, env=toolchain.env, cwd=module).stdout
+    printed = command.run(argv, deadline=1200, env=toolchain.env, cwd=module).stdout
     assert printed.count("ok  ") == len(packages), printed

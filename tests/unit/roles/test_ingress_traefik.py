@@ -11,8 +11,8 @@ import threading
 from contextlib import closing, contextmanager, suppress
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._local_ca import authority, wanted
-from ansible_collections.slipway.platform.plugins.module_utils._programs import task
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import task
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import authority, authority_spec
 from support.acme import free_ports
 from support.packages import packaged
 from support.roles import variable
@@ -84,7 +84,7 @@ def gateway(tmp_path_factory):
         static["entryPoints"][name]["address"] = f"127.0.0.1:{port}"
     del static["providers"]["kubernetesGateway"]
     static["providers"]["file"]["filename"] = str(folder / "dynamic.yml")
-    (pair,) = authority.ensure(wanted.Request(folder / "tls", (wanted.Leaf("gateway", ("hello.localhost",), (), 2),))).certificates
+    (pair,) = authority.ensure(authority_spec.Request(folder / "tls", (authority_spec.Leaf("gateway", ("hello.localhost",), (), 2),))).certificates
     dynamic["tls"]["certificates"] = [{"certFile": str(pair.certificate_file), "keyFile": str(pair.key_file)}]
     with serving(Echo) as url, (folder / "log").open("wb") as log:
         dynamic["http"]["services"] = {"echo": {"loadBalancer": {"servers": [{"url": url}]}}}

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils import _command
+from ansible_collections.slipway.platform.plugins.module_utils._base import command
 from support.acme import free_ports
 from support.go import program
 from support.serving import serving
@@ -196,7 +196,7 @@ def running(api: Api, files: Path | str = "") -> Iterator[Callable[[str], tuple[
     with serve(api) as url:
         (port,) = free_ports(1)
         argv = [str(program(SOURCE, "kubestate")), "-listen", f"127.0.0.1:{port}", "-server", url, "-patience", "0s", f"-files={files}"]
-        process = subprocess.Popen(_command.tethered(argv))
+        process = subprocess.Popen(command.tethered(argv))
 
         def ask(path: str) -> tuple[int, str]:
             try:

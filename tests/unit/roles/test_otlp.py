@@ -23,7 +23,7 @@ from typing import Any
 from urllib.parse import parse_qs
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _command
+from ansible_collections.slipway.platform.plugins.module_utils._base import command
 from support.acme import free_ports
 from support.go import program
 from support.serving import serving
@@ -103,7 +103,7 @@ def running(store: Store, *options: str) -> Iterator[Program]:
     with serving(Handler) as url:
         intake, pages = free_ports(2)
         argv = [str(program(SOURCE, "otlp")), "-intake", f"127.0.0.1:{intake}", "-pages", f"127.0.0.1:{pages}", "-logs", url, "-metrics", url, *options]
-        process = subprocess.Popen(_command.tethered(argv))
+        process = subprocess.Popen(command.tethered(argv))
         try:
             found = Program(intake, pages)
             until(lambda: found.get("/health")[0] == 200 and ask(f"http://127.0.0.1:{intake}/")[0] == 404, 30)

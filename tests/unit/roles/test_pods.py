@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
-from ansible_collections.slipway.platform.plugins.module_utils._k8s.values import number
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import number
 from support.tree import CHECKOUT, relative
 
 TEMPLATES = {

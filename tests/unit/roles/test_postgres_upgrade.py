@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils import _artifacts
-from ansible_collections.slipway.platform.plugins.module_utils._image import debian
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import debian
 from support import postgres
 from support.pod_security import violations
 from support.roles import variable
@@ -58,7 +58,7 @@ def image(major: int) -> dict[str, Any]:
 
 
 def test_the_image_of_15_stays_the_same_so_that_no_server_restarts() -> None:
-    assert _artifacts.key_of(debian.Image.from_params(image(15)).inputs("amd64")) == "402d490f53909569"
+    assert build_cache.key_of(debian.Image.from_params(image(15)).inputs("amd64")) == "402d490f53909569"
 
 
 def test_the_record_names_the_old_version_until_the_copy_is_equal() -> None:

@@ -24,7 +24,7 @@ from simulator.rehearsal.facts import RehearsalError
 from simulator.world import ecr_access
 
 ROLES = "arn:aws:iam::444455556666:role/"
-# Calls of the core that the role may not make. All of _aws/sweep belongs to teardown, too.
+# Calls of the core that the role may not make. All of _infra/aws/sweep belongs to teardown, too.
 TEARDOWN = {
     "ec2": "DeleteInternetGateway DeleteVpc DetachInternetGateway",
     "ecr": "DeletePullThroughCacheRule DeleteRepository",
@@ -73,7 +73,7 @@ def called():
     """Return the actions that the core's calls need. A call is a text that names an operation of a service to which the same folder talks."""
     services, words, known = defaultdict(set), defaultdict(set), set(session().get_available_services())
     for path in CORE.rglob("*.py"):
-        if "._aws." not in path.read_text() or path.parent.name == "sweep":
+        if not re.search(r"\._(clients|infra)\.aws\b", path.read_text()) or path.parent.name == "sweep":
             continue
         for node in ast.walk(parse(path)):
             if isinstance(node, ast.Constant) and isinstance(node.value, str):

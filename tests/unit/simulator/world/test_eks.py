@@ -17,7 +17,7 @@ from typing import Any
 
 import botocore.session
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._aws.eks.token import assumed, token
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.token import assumed, token
 from botocore.exceptions import ClientError
 from support import kube_api
 from support.kube_api import KubeApi

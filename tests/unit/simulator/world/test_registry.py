@@ -16,13 +16,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._errors import Conflict, Denied, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._oci import names
-from ansible_collections.slipway.platform.plugins.module_utils._oci.credentials import Credential, Keychain
-from ansible_collections.slipway.platform.plugins.module_utils._oci.layout import Layout
-from ansible_collections.slipway.platform.plugins.module_utils._oci.push import push_layout
-from ansible_collections.slipway.platform.plugins.module_utils._oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, Keychain
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from botocore.exceptions import ClientError
 from support.registry import FakeRegistry, serve
 from support.tree import CHECKOUT

@@ -1,0 +1,54 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Problems in a file: position, message and suggestion."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+
+KeyPath = tuple[str | int, ...]
+
+_PLAIN_KEY = re.compile(r"[A-Za-z0-9_-]+")
+
+
+@dataclass(frozen=True, order=True)
+class Problem:
+    """A problem. Lines and columns count from 1; ``path`` is the key path in the format of ``path_text``."""
+
+    file: str
+    line: int
+    column: int
+    path: str
+    message: str
+    hint: str = ""
+
+    def __str__(self) -> str:
+        where = f"{self.file}:{self.line}:{self.column}: "
+        return where + (f"{self.path}: " if self.path else "") + self.message + (f"; {self.hint}" if self.hint else "")
+
+
+def path_text(path: KeyPath) -> str:
+    """Format a key path: ``containers.web.args[0]``, ``containers.web.files["/etc/a.conf"].mode``."""
+    text = ""
+    for step in path:
+        if isinstance(step, int):
+            text += f"[{step}]"
+        elif _PLAIN_KEY.fullmatch(step):
+            text += f".{step}" if text else step
+        else:
+            text += f'["{step}"]'
+    return text
+
+
+def refuse(problems: Sequence[Problem]) -> InvalidInput:
+    """Create an error that lists the problems of all files, sorted by position."""
+    ordered = sorted(set(problems))
+    files = sorted({problem.file for problem in ordered})
+    count = "1 problem" if len(ordered) == 1 else f"{len(ordered)} problems"
+    lines = "\n".join(f"  {problem}" for problem in ordered)
+    return InvalidInput(f"{count} in {', '.join(files)}:\n{lines}", problems=[dataclasses.asdict(problem) for problem in ordered])

@@ -1,0 +1,112 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Format commands and paths for hints, so that users can run them in the folder in which they started Ansible."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, flags, spelled
+
+_INSTALLED = ("ansible_collections", "slipway", "platform")
+# A playbook that a message tells to run, unless the next words speak of another environment or of options that can't be read here.
+_NAMED = re.compile(
+    r"(?:(?P<lead>\b(?:[Rr]un|see|with|until) )|(?<=[:;] )(?=[a-z/]+\.yml -e))(?:playbooks/)?(?P<playbook>[a-z]+)\.yml"
+    r"(?P<options>(?:(?: with)? (?:--tags |-e \w+=)\w+(?:,\w+)*(?![\w=<]|[./:@-]\w))*+)(?![\w/]| (?:-|there\b|in |for |on |or |with -|with the tag))"
+)
+
+
+def command(door: str, start: str, playbook: str, variables: Mapping[str, object]) -> str:
+    """Return the verb after ``door`` that runs a playbook with these variables. Without a door or such a verb, add them to ``start``, its own command.
+
+    None and "" set nothing, and a list is joined by commas. The variables check, diff, verbose and tags are the options of ansible-playbook.
+    """
+    texts = {name: text for name, value in variables.items() if (text := _text(value)) and not (name in FLAGS and value is False)}
+    if door and (words := spelled(playbook, texts)):
+        return f"{door} {shlex.join(words)}"
+    extra = [word for name, text in texts.items() if name not in FLAGS for word in ("-e", _assignment(name, text))]
+    return " ".join([start, *map(shlex.quote, [*extra, *flags(texts)])])
+
+
+def with_verbs(message: str, door: str) -> str:
+    """Replace the playbooks that a message tells to run by their verbs. Modules name playbooks, because they also run in other people's plays."""
+
+    def verb(found: re.Match[str]) -> str:
+        variables = {name or "tags": value for name, value in re.findall(r"(?:--tags |-e (\w+)=)(\S+)", found["options"])}
+        words = spelled(found["playbook"], variables) if found["playbook"] != "restore" else []  # which may mean a service, or everything
+        return f"{found['lead'] or ''}{door} {shlex.join(words)}" if words else found[0]
+
+    return _NAMED.sub(verb, message) if door and ".yml" in message else message
+
+
+def _text(value: object) -> str:
+    if isinstance(value, list | tuple):
+        return ",".join(map(str, value))
+    return "" if value is None else str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def _assignment(name: str, text: str) -> str:
+    """Ansible cuts `name=text` at spaces, reads its quotes and escapes, and evaluates it as a template. Only marked JSON keeps any text as it is."""
+    if re.search(r"""["'\\{}]|#jinja2""", text) or not text.isprintable():
+        return json.dumps({name: {"__ansible_unsafe": text}})
+    return f'{name}="{text}"' if " " in text else f"{name}={text}"
+
+
+@dataclass(frozen=True)
+class Started:
+    """The start of a run. ``folder``: working directory; ``collection``: folder with ``playbooks/``; ``inventories``: paths or lists of hosts."""
+
+    folder: Path
+    collection: Path
+    inventories: Sequence[str]
+
+    def command(self, playbook: str, /, **variables: object) -> str:
+        """Return the command that runs a playbook such as ``verify`` with these variables: the verb of ./slipway, where there is one. Append nothing."""
+        return command(self.door(), self.ansible(playbook), playbook, variables)
+
+    def of(self, environment: str) -> Started:
+        """Return the start of a run in another environment, whose inventory is in ``inventories/``, or else beside this one."""
+        given = [self.folder / each for each in self.inventories[:1]]
+        beside = [(path.parent if path.is_file() else path).parent / environment for path in given]
+        found = (each for each in (self.folder / environment, self.folder / "inventories" / environment, *beside) if any(each.glob("hosts*")))
+        return replace(self, inventories=[str(next(found, environment))])
+
+    def ansible(self, playbook: str) -> str:
+        """Return the call of ansible-playbook: by file in a checkout, by name if ``ansible-galaxy`` installed the collection."""
+        parts = ["ansible-playbook", self._playbook(playbook)]
+        for inventory in self.inventories:
+            parts += ["-i", inventory if "," in inventory else self._near(Path(inventory))]
+        return shlex.join(parts)
+
+    def door(self) -> str:
+        """Return the start of a daily command, such as ``./slipway local``; "" if the folder has no such script, or the run has no single inventory."""
+        if len(self.inventories) != 1 or not (self.folder / "slipway").is_file():
+            return ""
+        path, inventories = (self.folder / self.inventories[0]).resolve(), (self.folder / "inventories").resolve()
+        if inventories not in path.parents:
+            return ""
+        name = path.relative_to(inventories).parts[0]
+        return shlex.join(["./slipway", name]) if any((inventories / name).glob("hosts*")) else ""
+
+    def settings(self) -> str:
+        """Return the file for settings of all hosts."""
+        for inventory in self.inventories:
+            if "," not in inventory:
+                path = Path(inventory).resolve()
+                return self._near((path if path.is_dir() else path.parent) / "group_vars/all.yml")
+        return "group_vars/all.yml beside the inventory"
+
+    def _playbook(self, name: str) -> str:
+        root = self.collection.resolve()
+        if root.parts[-3:] == _INSTALLED:
+            return f"slipway.platform.{name}"
+        short = root / f"{name}.yml"
+        return self._near(short if short.exists() else root / f"playbooks/{name}.yml")
+
+    def _near(self, path: Path) -> str:
+        return str(path.relative_to(self.folder) if path.is_relative_to(self.folder) else path)

@@ -1,0 +1,194 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Limit the size and the nesting of inputs, and read files and JSON within these limits (YAML: ``_base/yaml``).
+
+Without limits, anybody who can write an input could cause a ``RecursionError`` or exhaust the memory.
+``make docs`` writes ``TABLE`` and ``COUNTS`` to ``docs/reference/limits.md``.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+
+MIB = 1 << 20
+
+
+@dataclass(frozen=True)
+class Limit:
+    """``size``: bytes of the text, and characters after YAML aliases are expanded. ``values``: values in YAML after expansion.
+
+    ``depth``: levels of nested lists and mappings, or 0 if the format has none. Responses and stored files wrap the user's input, so their limit is higher.
+    ``advice`` completes the error message for an input that is too large.
+    """
+
+    what: str
+    size: int
+    advice: str
+    values: int = 0
+    depth: int = 100
+
+
+SCORE = Limit("`score.yaml` of a service", MIB, "keep long texts in files beside it (`source`)", 10_000)
+FLAGS = Limit("file of feature flags of a service (a simple flag has about ten values)", MIB, "remove flags that no program asks for", 10_000)
+OBSERVABILITY = Limit("rules or dashboard of a service (folder `observability`)", MIB, "split it into several files", 10_000)
+GRAFANA = Limit("dashboard in the format of Grafana; without its spaces, it must fit into a ConfigMap of 1 MiB", 16 * MIB, "split it")
+RULES = Limit("rules of the platform and of all services together, which share a ConfigMap", MIB, "remove rules for programs that you do not run")
+POLICY = Limit("`policy.yml` of an environment", MIB, "remove windows, exceptions and rejected digests that are out of date", 10_000)
+ANSWERS = Limit("`answers.yml`, the keys and waivers of an audit", MIB, "remove waivers that have ended", 10_000)
+INVENTORY = Limit("file of an inventory; in a larger one, messages name only the first line of each variable", 4 * MIB, "split it", 100_000)
+MANIFESTS = Limit("file of manifests (`src` of `k8s_apply` and `release`)", 16 * MIB, "split it into several files", 1_000_000, 150)
+KUBECONFIG = Limit("kubeconfig", 16 * MIB, "keep only the contexts that are needed", 100_000)
+RELEASE = Limit("release with the manifests of all services, in JSON", 256 * MIB, "release fewer services together", depth=200)
+PLAN = Limit("saved plan of a promotion", 64 * MIB, "promote fewer services at a time", depth=200)
+MIGRATION = Limit("output of `migrate.plan`", MIB, "print only the pending changes of the schema")
+LOCK = Limit("`images.lock.yml`, the digests of images that are named by tag", MIB, "remove images that no service names", 10_000)
+CREDENTIALS = Limit("file of registry credentials (`auth.json`, `config.json`)", 4 * MIB, "keep only the registries that are needed")
+IGNORE = Limit("`.containerignore`, `.dockerignore`", MIB, "name folders instead of files", depth=0)
+STATEMENT = Limit("signature, attestation or SBOM attached to an image", 16 * MIB, "attach a smaller one")
+DESCRIPTION = Limit("description attached to an image: `score.yaml`, its files and `observability`", 32 * MIB, "remove large dashboards")
+RECORD = Limit("line of a ledger", 32 * MIB, "restore the ledger from a copy")
+MANIFEST = Limit("manifest or list that an image registry returns", 4 * MIB, "remove attachments that nobody needs")
+CONFIG = Limit("configuration of an image", 8 * MIB, "set fewer labels and variables in the image")
+CERTIFICATES = Limit("file of certificates, keys or a revocation list", 32 * MIB, "split it", depth=0)
+KEPT = Limit("file that Slipway stores (results, records, image layouts)", 64 * MIB, "remove it, and it is created again", depth=200)
+ANSWER = Limit("other JSON that a server or a program returns", 256 * MIB, "ask its operator", depth=200)
+
+TABLE = (
+    SCORE,
+    FLAGS,
+    OBSERVABILITY,
+    RULES,
+    GRAFANA,
+    POLICY,
+    ANSWERS,
+    INVENTORY,
+    MANIFESTS,
+    KUBECONFIG,
+    RELEASE,
+    PLAN,
+    MIGRATION,
+    LOCK,
+    CREDENTIALS,
+    IGNORE,
+    STATEMENT,
+    DESCRIPTION,
+    RECORD,
+    MANIFEST,
+    CONFIG,
+    CERTIFICATES,
+    KEPT,
+    ANSWER,
+)
+
+
+@dataclass(frozen=True)
+class Count:
+    """A limit of something else than a file."""
+
+    what: str
+    most: int
+    advice: str
+
+
+# A ConfigMap can contain 1 MiB.
+FLAG_BYTES = Count("bytes of a service's flags as indented JSON, with those of the inventory", 900_000, "remove flags that no program asks for")
+FILE_BYTES = Count("bytes of all `files` of a container", 900_000, "put large files into the image")
+ANNOTATION_BYTES = Count("bytes of all annotations of a service", 250_000, "keep long texts in `files`")  # Kubernetes allows 256 KiB, and we add some
+SECRET_BYTES = Count("bytes of a secret in AWS Secrets Manager", 65_536, "split it into several secrets")
+VERSION_LENGTH = Count("characters of a version", 128, "shorten it")
+ADMITTED = Count("images that the services' namespace admits", 500, "shorten `slipway_admission.images`, or divide the services among environments")
+ATTACHMENTS = Count("signatures and statements of an image", 1000, "remove those that nobody needs")  # cosign has the same limit
+SIGNATURES = Count("signatures in the envelope of a statement", 100, "sign with fewer keys")  # each is verified with every key
+LISTED_MANIFESTS = Count("manifests that an image lists", 2000, "build it for fewer platforms")
+INDEX_LEVELS = Count("levels of indexes in an image", 8, "list the manifests in a single index")
+REFERRER_LEVELS = Count("levels of attachments to attachments", 8, "attach them to the image itself")
+KEY_ROUNDS = Count("rounds to derive the key of a PKCS #12 file", 5_000_000, "export it with fewer")  # seconds of work; its author must not cause hours
+
+COUNTS = (
+    FLAG_BYTES,
+    FILE_BYTES,
+    ANNOTATION_BYTES,
+    SECRET_BYTES,
+    VERSION_LENGTH,
+    ADMITTED,
+    ATTACHMENTS,
+    SIGNATURES,
+    LISTED_MANIFESTS,
+    INDEX_LEVELS,
+    REFERRER_LEVELS,
+    KEY_ROUNDS,
+)
+
+
+class Unreadable(InvalidInput, ValueError):
+    """The text exceeds its limit or has another format. Like the errors of ``json`` it is a ``ValueError``, for callers that can do without the text."""
+
+
+def read_file(path: Path, limit: Limit) -> bytes:
+    """Read a file, but never more than the limit. Raise ``OSError`` or ``Unreadable``."""
+    with path.open("rb") as handle:
+        data = handle.read(limit.size + 1)
+    check_size(data, str(path), limit)
+    return data
+
+
+def read_text(path: Path, limit: Limit, errors: str = "strict") -> str:
+    """Read a file in UTF-8, UTF-16 or UTF-32, with or without a byte-order mark, and normalise its line ends.
+
+    Raise the errors of ``read_file`` and ``UnicodeDecodeError``, or handle other characters as ``errors`` says (``bytes.decode``).
+    """
+    data = read_file(path, limit)
+    return data.decode(json.detect_encoding(data), errors).replace("\r\n", "\n").replace("\r", "\n")
+
+
+def read_json(data: bytes | str, where: str, limit: Limit = ANSWER) -> Any:
+    """Parse JSON. Raise ``Unreadable``, which quotes nothing of the text."""
+    check_size(data, where, limit)
+    try:
+        value = json.loads(data)
+    except RecursionError:
+        raise _too_deep(where, limit) from None
+    except json.JSONDecodeError as error:
+        raise Unreadable(f"{where} is not JSON: {error}") from None
+    except ValueError as error:
+        raise Unreadable(f"{where} is not JSON: {type(error).__name__}") from None
+    check_depth(value, where, limit)
+    return value
+
+
+def read_json_file(path: Path, limit: Limit) -> Any:
+    """Parse a JSON file. Raise ``OSError`` or ``Unreadable``."""
+    return read_json(read_file(path, limit), str(path), limit)
+
+
+def check_size(data: bytes | str, where: str, limit: Limit) -> None:
+    if len(data) > limit.size:
+        raise Unreadable(f"{where} is larger than the limit of {size_text(limit.size)}; {limit.advice}")
+
+
+def check_depth(value: Any, where: str, limit: Limit) -> None:
+    """Raise ``Unreadable`` if lists and mappings are nested too deeply. This function works level by level, without recursion."""
+    level = [value] if isinstance(value, dict | list) else []
+    for _ in range(limit.depth):
+        if not level:
+            return
+        level = [child for one in level for child in (one.values() if isinstance(one, dict) else one) if isinstance(child, dict | list)]
+    if level:
+        raise _too_deep(where, limit)
+
+
+def _too_deep(where: str, limit: Limit) -> Unreadable:
+    return Unreadable(f"{where} {too_deep_text(limit)}; flatten it")
+
+
+def too_deep_text(limit: Limit) -> str:
+    return f"has more than {limit.depth} levels of nested lists and mappings"
+
+
+def size_text(size: int) -> str:
+    return f"{size // MIB} MiB" if size >= MIB else f"{size} bytes"

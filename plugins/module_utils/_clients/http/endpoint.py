@@ -1,0 +1,73 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send requests to a URL as its users do."""
+
+from __future__ import annotations
+
+import http.client
+import socket
+import ssl
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.proxies import credentials, proxy_of
+
+REQUEST_SECONDS = 10.0
+FAILURES = (OSError, http.client.HTTPException)
+"""Errors of a request without a response."""
+
+
+class Site:
+    """A host with its CA certificates. Each request has a new connection.
+
+    Names below localhost always use the loopback address (RFC 6761 §6.3), regardless of the resolver. Others use the machine's proxy if there is one.
+    ``ca``: further authorities in PEM. ``tunnel`` opens the connections to a host that this machine can't reach.
+    """
+
+    def __init__(self, url: str, ca_file: Path | None, ca: str = "", tunnel: Callable[[], socket.socket] | None = None) -> None:
+        parts = urlsplit(url)
+        self.path = parts.path or "/"
+        self._host = parts.hostname or ""
+        self._port = parts.port or (443 if parts.scheme == "https" else 80)
+        self._context = ssl.create_default_context(cafile=str(ca_file) if ca_file else None) if parts.scheme == "https" else None
+        if self._context and ca:
+            self._context.load_verify_locations(cadata=ca)
+        self._tunnel = tunnel
+        self._address = "127.0.0.1" if f".{self._host}".endswith(".localhost") else self._host
+        self._proxy = proxy_of(f"{self._host}:{self._port}") if self._context and not tunnel else None
+
+    def get(self, path: str, headers: Mapping[str, str] | None = None) -> tuple[int, bytes]:
+        """Return the status and the body of a response. Raise one of ``FAILURES`` if there is none within 10 s."""
+        return self.send(path, headers)
+
+    def send(self, path: str, headers: Mapping[str, str] | None = None, body: bytes | None = None) -> tuple[int, bytes]:
+        """Send a POST if there is a body, and otherwise a GET."""
+        connection = _Connection(self._address, self._port, self._host, self._context, self._tunnel)
+        if self._proxy:
+            connection = _Connection(str(self._proxy.hostname), self._proxy.port or 80, self._host, self._context)
+            connection.set_tunnel(self._host, self._port, credentials(self._proxy))
+        try:
+            own = {"Host": f"{self._host}:{self._port}", "User-Agent": "slipway-verify"}
+            connection.request("GET" if body is None else "POST", path, body, {**own, **(headers or {})})
+            answer = connection.getresponse()
+            return answer.status, answer.read()
+        finally:
+            connection.close()
+
+
+class _Connection(http.client.HTTPConnection):
+    """HTTP(S) to an address, with the name of the URL in SNI and Host."""
+
+    def __init__(self, address: str, port: int, name: str, context: ssl.SSLContext | None, tunnel: Callable[[], socket.socket] | None = None) -> None:
+        super().__init__(address, port, timeout=REQUEST_SECONDS)
+        self._name, self._tls, self._open = name, context, tunnel
+
+    def connect(self) -> None:
+        if self._open:
+            self.sock = self._open()
+            self.sock.settimeout(REQUEST_SECONDS)
+        else:
+            super().connect()
+        if self._tls is not None:
+            self.sock = self._tls.wrap_socket(self.sock, server_hostname=self._name)

@@ -1,0 +1,104 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reach the cluster with kubectl. It starts faster than Python imports a client, and it passes terminals and streams to a pod."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+from collections.abc import Generator, Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import IO, Any
+from urllib.parse import urlencode
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+
+Object = dict[str, Any]
+
+_GROUPS = {"deployments": "apis/apps/v1", "cronjobs": "apis/batch/v1", "networkpolicies": "apis/networking.k8s.io/v1"}
+_DEADLINE = "--request-timeout=30s"
+
+
+@dataclass(frozen=True)
+class Kubectl:
+    """``namespace`` is that of the services."""
+
+    program: str
+    kubeconfig: Path
+    namespace: str
+
+    @classmethod
+    def find(cls, kubeconfig: Path, namespace: str, progress: Progress) -> Kubectl:
+        """Take the embedded cluster's kubectl, or else the user's, or else download the pinned one."""
+        found = shutil.which("kubectl", path=kubeconfig.parent / "bin") or shutil.which("kubectl") or _pinned(progress)
+        return cls(str(found), kubeconfig, namespace)
+
+    def argv(self, *words: str) -> list[str]:
+        return [self.program, f"--kubeconfig={self.kubeconfig}", f"--namespace={self.namespace}", *words]
+
+    def path(self, plural: str, name: str = "", namespace: str = "", **query: str) -> str:
+        """Return the path of a request. Raw requests need no discovery, which would double the time."""
+        path = f"/{_GROUPS.get(plural, 'api/v1')}/namespaces/{namespace or self.namespace}/{plural}/{name}".rstrip("/")
+        return f"{path}?{urlencode(query)}" if query else path
+
+    def get(self, plural: str, name: str = "", namespace: str = "", **query: str) -> Object:
+        answer: Object = read_json(self.call("get", "--raw", self.path(plural, name, namespace, **query)), f"the answer for {plural}")
+        return answer
+
+    def items(self, plural: str, labels: str = "", namespace: str = "") -> list[Object]:
+        return list(self.get(plural, namespace=namespace, labelSelector=labels)["items"] or ())
+
+    def create(self, plural: str, manifest: Object, keep: Sequence[int] = ()) -> Object:
+        """``keep``: descriptors that stay open until kubectl has ended."""
+        answer: Object = read_json(self.call("create", "--raw", self.path(plural), "--filename=-", stdin=json.dumps(manifest).encode(), keep=keep), plural)
+        return answer
+
+    def call(self, *words: str, stdin: bytes = b"", keep: Sequence[int] = ()) -> bytes:
+        done = subprocess.run(self.argv(_DEADLINE, *words), input=stdin, capture_output=True, check=False, pass_fds=keep)
+        if done.returncode:
+            raise failure(done.stderr)
+        return done.stdout
+
+    def start(self, path: str) -> subprocess.Popen[bytes]:
+        """Begin a request whose answer is a stream. Read it with ``answer``."""
+        return subprocess.Popen(self.argv("get", "--raw", path), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+
+
+def answer(process: subprocess.Popen[bytes]) -> Generator[str, None, None]:
+    """Yield the lines of a request, and raise ``CommandFailed`` at their end if it failed. The process ends with the iterator."""
+    with process:
+        assert process.stdout
+        assert process.stderr
+        try:
+            yield from lines(process.stdout)
+            if process.wait() > 0:
+                raise failure(process.stderr.read())
+        finally:
+            process.kill()
+
+
+def lines(stream: IO[bytes]) -> Iterator[str]:
+    """Yield the lines of a stream without their ends, and a very long one in pieces."""
+    while line := stream.readline(MIB):
+        yield line.decode(errors="backslashreplace").removesuffix("\n").removesuffix("\r")
+
+
+def failure(stderr: bytes) -> CommandFailed:
+    said = stderr.decode(errors="replace").strip().splitlines()
+    return CommandFailed(f"kubectl failed: {said[-1] if said else 'it gave no reason'}")
+
+
+def _pinned(progress: Progress) -> Path:
+    import platform
+
+    from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+    from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+
+    if platform.system() != "Linux" or not fetch.available("kubernetes-client"):
+        raise Missing("kubectl is missing; install it: https://kubernetes.io/docs/tasks/tools/", program="kubectl")
+    return fetch.ensure("kubernetes-client", build_cache.cache_dir(), Ticker(progress)).path / "kubectl"

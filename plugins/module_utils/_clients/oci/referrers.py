@@ -1,0 +1,154 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Attach artifacts such as SBOMs and signatures to an image without changing its digest, and list them.
+
+OCI distribution specification 1.1, "Listing Referrers" and "Referrers Tag Schema": without the referrers API, clients maintain an index under
+the tag ``sha256-<hex>``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFEST, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, refusals, tagging
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.client import LAG
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, canonical
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
+
+_EMPTY = b"{}"
+
+
+@dataclass(frozen=True)
+class Artifact:
+    """An artifact to attach: its type (a media type), content and annotations."""
+
+    artifact_type: str
+    content: bytes
+    annotations: Mapping[str, str]
+
+
+def attach(registry: Registry, repository: str, subject: Descriptor, artifact: Artifact) -> Descriptor:
+    """Attach an artifact to an image and return its descriptor once the registry shows it. Do nothing if it is already attached."""
+    manifest = _manifest(subject, artifact)
+    body = canonical(manifest)
+    described = Descriptor(names.MANIFEST, Digest.of(body), len(body), artifact.annotations, artifact.artifact_type)
+
+    def is_shown() -> bool:
+        return registry.holds(repository, described.digest) and described.digest in [d.digest for d in referrers(registry, repository, subject.digest)]
+
+    if is_shown():
+        return described
+    for content in (_EMPTY, artifact.content):
+        digest = Digest.of(content)
+        if not registry.has_blob(repository, digest):
+            registry.upload_blob(repository, digest, content)
+    response = registry.put_manifest(repository, str(described.digest), body, names.MANIFEST)
+    if response.header("oci-subject"):
+        confirm(registry, repository, subject.digest, [described.digest])
+    else:
+        list_in_tag(registry, repository, subject.digest, [described])
+        tagging.wait_until_listed(registry, repository, tag_of(subject.digest))
+    registry.wait_for(is_shown)
+    return described
+
+
+def confirm(registry: Registry, repository: str, subject: Digest, stored: Sequence[Digest]) -> None:
+    """Wait until the registry lists referrers that it promised to list (header ``OCI-Subject``), or raise ``Conflict``."""
+
+    def unlisted() -> list[str]:
+        registry.referrers_api = True  # a 404 for a repository that it did not see yet says nothing about the API
+        listed = {one.digest for one in referrers(registry, repository, subject)}
+        return [str(digest) for digest in stored if digest not in listed]
+
+    if lost := registry.wait_for(unlisted, lambda left: not left):
+        message = f"{registry.host} stored {', '.join(lost)} but does not list it as a referrer of {repository}@{subject} after {LAG:.0f} s; run again"
+        raise Conflict(message, host=registry.host, reason=refusals.NOT_FOUND)
+
+
+def referrers(registry: Registry, repository: str, digest: Digest, artifact_type: str = "") -> list[Descriptor]:
+    """List the referrers of a manifest, optionally of one artifact type. Use the API, or the fallback tag."""
+    found = from_api(registry, repository, digest)
+    return [d for d in (from_tag(registry, repository, digest) if found is None else found) if artifact_type in ("", d.artifact_type)]
+
+
+def from_api(registry: Registry, repository: str, digest: Digest) -> list[Descriptor] | None:
+    """List the referrers from the API. Return None if the registry does not support it."""
+    if registry.referrers_api is False:
+        return None
+    found: list[Descriptor] = []
+    pages = registry.referrers_pages(repository, digest)
+    if pages is None:
+        return None
+    for page in pages:
+        index = _index(page.body)
+        if index is None:
+            return None
+        found += _descriptors(index, registry, repository, digest)
+    registry.referrers_api = True
+    return found
+
+
+def from_tag(registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
+    """List the referrers in the index under the fallback tag; none if the tag is absent or is the image itself."""
+    return _listed(registry.find(repository, tag_of(digest)), registry, repository, digest)
+
+
+def _listed(current: Manifest | None, registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
+    # Some registries interpret the tag as the digest and return the image itself.
+    if current is None or current.digest == digest:
+        return []
+    index = _index(current.body)
+    return _descriptors(index, registry, repository, digest) if index is not None else []
+
+
+def list_in_tag(registry: Registry, repository: str, digest: Digest, described: Sequence[Descriptor], absent: bool = False) -> None:
+    """Add descriptors to the index under the fallback tag, for registries that do not do it themselves.
+
+    ``absent``: the tag is known not to exist, so it need not be read first. It is read afterwards in any case.
+    """
+
+    def added(current: Manifest | None) -> bytes | None:
+        listed = _listed(current, registry, repository, digest)
+        known = {one.digest for one in listed}
+        fresh = [d for d in described if d.digest not in known]
+        return canonical({"schemaVersion": 2, "mediaType": names.INDEX, "manifests": [d.to_json() for d in (*listed, *fresh)]}) if fresh else None
+
+    tagging.amend(registry, repository, tag_of(digest), added, names.INDEX, absent)
+
+
+def tag_of(digest: Digest) -> str:
+    return f"{digest.algorithm}-{digest.hex[:64]}"
+
+
+def _manifest(subject: Descriptor, artifact: Artifact) -> dict[str, Any]:
+    value: dict[str, Any] = {
+        "schemaVersion": 2,
+        "mediaType": names.MANIFEST,
+        "artifactType": artifact.artifact_type,
+        "config": Descriptor(names.EMPTY, Digest.of(_EMPTY), len(_EMPTY)).to_json(),
+        "layers": [Descriptor(artifact.artifact_type, Digest.of(artifact.content), len(artifact.content)).to_json()],
+        "subject": Descriptor(subject.media_type, subject.digest, subject.size).to_json(),
+    }
+    return value | ({"annotations": dict(artifact.annotations)} if artifact.annotations else {})
+
+
+def _descriptors(index: Mapping[str, Any], registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
+    try:
+        return [Descriptor.from_json(one) for one in index["manifests"]]
+    except (KeyError, TypeError, ValueError, InvalidInput) as error:
+        # Do not treat an unreadable list as empty.
+        message = f"{registry.host} returned an invalid entry in the list of referrers of {repository}@{digest}: {type(error).__name__}"
+        raise Conflict(message, host=registry.host) from None
+
+
+def _index(body: bytes) -> dict[str, Any] | None:
+    try:
+        value = read_json(body, "the list", MANIFEST)
+    except ValueError:
+        return None
+    return value if isinstance(value, dict) and isinstance(value.get("manifests"), list) else None

@@ -1,0 +1,214 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run podman and buildah with Slipway's own configuration, storage, networks and state. Those of the user are neither read nor changed.
+Only the machine's registries.conf counts here, too, because it names mirrors.
+
+The configuration depends on the machine (containers.conf(5), containers-storage.conf(5)):
+
+    cgroup v1 or hybrid          -> runtime runc: crun does not support them
+    no systemd as PID 1          -> cgroups by cgroupfs, events in a file
+    no CAP_SYS_RESOURCE          -> default limits within our hard limits, because we can't raise them
+    always                       -> no limit on processes (a node runs hundreds), locks in files (the default is one memory segment per machine)
+"""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import resource
+import shlex
+import shutil
+import tomllib
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import command
+from ansible_collections.slipway.platform.plugins.module_utils._base import files as _files
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing
+
+_CAP_SYS_RESOURCE = 24  # capability.h
+_LIMIT_MAX = 1048576  # podman's own default
+_HELPER_DIRS = (Path("/usr/libexec/podman"), Path("/usr/lib/podman"), Path("/usr/local/libexec/podman"), Path("/usr/local/lib/podman"))
+
+
+@dataclass(frozen=True)
+class Machine:
+    """The properties of this machine that matter to podman. ``cgroup`` is v1, hybrid or v2; limits are the hard ones of this process."""
+
+    cgroup: str
+    systemd: bool
+    raise_limits: bool
+    nofile: int
+    nproc: int
+    runtimes: tuple[str, ...]
+    netavark: bool
+
+    @property
+    def runtime(self) -> str:
+        """The name of the preferred OCI runtime that works on this machine."""
+        wanted = ("crun", "runc") if self.cgroup == "v2" else ("runc",)
+        found = [name for name in wanted if name in self.runtimes]
+        if not found:
+            raise Missing(f"no OCI runtime for cgroup {self.cgroup} is installed; install it with: apt-get install {wanted[-1]}", program=wanted[-1])
+        return found[0]
+
+
+def detect(root: Path = Path("/")) -> Machine:
+    """Detect the properties of this machine. ``root`` contains /sys, /proc and /run."""
+    status = (root / "proc/self/status").read_text()
+    effective = next(int(line.split()[1], 16) for line in status.splitlines() if line.startswith("CapEff:"))
+    return Machine(
+        cgroup=_cgroup(root / "sys/fs/cgroup"),
+        systemd=(root / "run/systemd/system").is_dir(),
+        raise_limits=bool(effective >> _CAP_SYS_RESOURCE & 1),
+        nofile=_hard_limit(resource.RLIMIT_NOFILE),
+        # podman first lowers its own limit to the largest process id.
+        nproc=min(_hard_limit(resource.RLIMIT_NPROC), int((root / "proc/sys/kernel/pid_max").read_text())),
+        runtimes=tuple(name for name in ("crun", "runc") if shutil.which(name)),
+        netavark=any((root / folder.relative_to("/") / "netavark").exists() for folder in _HELPER_DIRS),
+    )
+
+
+def _cgroup(mount: Path) -> str:
+    if (mount / "cgroup.controllers").exists():
+        return "v2"
+    return "hybrid" if (mount / "unified/cgroup.controllers").exists() else "v1"
+
+
+def _hard_limit(kind: int) -> int:
+    hard = resource.getrlimit(kind)[1]
+    return _LIMIT_MAX if hard == resource.RLIM_INFINITY else min(hard, _LIMIT_MAX)
+
+
+def data_dir(env: Mapping[str, str] = os.environ) -> Path:
+    """Return the folder for images, volumes and networks: ``$XDG_DATA_HOME/slipway/containers`` (XDG Base Directory Specification 0.8)."""
+    base = Path(env["XDG_DATA_HOME"]) if env.get("XDG_DATA_HOME") else Path(env.get("HOME", "/root")) / ".local" / "share"
+    return base / "slipway" / "containers"
+
+
+def run_dir(data: Path) -> Path:
+    """Return the folder for state that a reboot removes. Each data folder has its own."""
+    return Path("/run/slipway") / (data.name if data == data_dir({}) else hashlib.sha256(str(data).encode()).hexdigest()[:12])
+
+
+def containers_conf(machine: Machine, data: Path) -> str:
+    """Return the content of containers.conf for this machine."""
+    run = run_dir(data)
+    managed_by_systemd = machine.systemd and machine.cgroup == "v2"
+    lines = ["[containers]", "pids_limit = 0"]
+    if not machine.raise_limits:
+        lines.append(f'default_ulimits = ["nofile={machine.nofile}:{machine.nofile}", "nproc={machine.nproc}:{machine.nproc}"]')
+    lines += [
+        "",
+        "[engine]",
+        f'runtime = "{machine.runtime}"',
+        f'cgroup_manager = "{"systemd" if managed_by_systemd else "cgroupfs"}"',
+        'events_logger = "file"',
+        'lock_type = "file"',
+        f'volume_path = "{data}/volumes"',
+        f'tmp_dir = "{run}/libpod"',
+        "",
+        "[network]",
+        f'network_config_dir = "{data}/networks"',
+    ]
+    if machine.netavark:
+        # Debian 13 would use nftables, whose rules ``remove_idle_rules`` does not know. Podman 4.3 ignores the setting.
+        lines += ['network_backend = "netavark"', 'firewall_driver = "iptables"']
+    return "\n".join(lines) + "\n"
+
+
+def storage_conf(data: Path) -> str:
+    """Return the content of storage.conf with Slipway's own image and layer store."""
+    return f'[storage]\ndriver = "overlay"\ngraphroot = "{data}/storage"\nrunroot = "{run_dir(data)}/storage"\n'
+
+
+def registries_conf(env: Mapping[str, str] = os.environ) -> str:
+    """Return the machine's registries.conf. Unless it says otherwise, a short name such as ``golang`` means docker.io, as it does to Docker."""
+    own = env.get("CONTAINERS_REGISTRIES_CONF") or f"{env.get('HOME', '/root')}/.config/containers/registries.conf"
+    text = next((file.read_text() for file in (Path(own), Path("/etc/containers/registries.conf")) if file.is_file()), "")
+    try:
+        settings = tomllib.loads(text)
+    except tomllib.TOMLDecodeError:
+        return text  # podman names the mistake
+    if "unqualified-search-registries" in settings or isinstance(settings.get("registries"), dict):  # the latter is the form before version 2
+        return text
+    return f'unqualified-search-registries = ["docker.io"]\n{text}'
+
+
+def environment(cache: Path, env: Mapping[str, str] = os.environ, machine: Machine | None = None) -> dict[str, str]:
+    """Return the environment variables for podman, buildah and kind. Write the files that they name.
+
+    ``cache`` is ``_base.build_cache.cache_dir()``, because the configuration can be written again at any time. The data is in ``data_dir()``.
+    """
+    data = data_dir(env)
+    # Each data folder has its own configuration, so that runs with different ones do not overwrite it.
+    folder = cache / "podman" if data == data_dir({}) else cache / "podman" / run_dir(data).name
+    files = {
+        "containers.conf": containers_conf(machine or detect(), data),
+        "storage.conf": storage_conf(data),
+        "registries.conf": registries_conf(env),
+    }
+    folder.mkdir(parents=True, exist_ok=True)
+    for name, text in files.items():
+        _files.write_if_different(folder / name, text, 0o644)
+    for layers in (data, data / "storage", data / "storage" / "overlay"):
+        _files.make_image_folder(layers)
+    # kind mounts this folder into the nodes. It does not exist if the kernel has no modules.
+    Path("/lib/modules").mkdir(parents=True, exist_ok=True)
+    return {
+        "CONTAINERS_CONF": str(folder / "containers.conf"),
+        "CONTAINERS_STORAGE_CONF": str(folder / "storage.conf"),
+        "CONTAINERS_REGISTRIES_CONF": str(folder / "registries.conf"),
+        "KIND_EXPERIMENTAL_PROVIDER": "podman",
+    }
+
+
+def idle_mounts(mounts: str, data: Path) -> list[str]:
+    """Return podman's mount of its own storage (from /proc/mounts), unless a container is mounted below it.
+
+    podman mounts the folder of its layers on itself at the first use, and removes that mount only at the next boot.
+    """
+    layers = f"{data}/storage/overlay"
+    points = [line.split()[1] for line in mounts.splitlines()]
+    return [] if any(point.startswith(f"{layers}/") for point in points) else [point for point in points if point == layers]
+
+
+# The chains that netavark creates once per machine for all networks, and never removes.
+_FRAME = ("NETAVARK_FORWARD", "NETAVARK_INPUT", "NETAVARK-HOSTPORT-DNAT", "NETAVARK-HOSTPORT-MASQ", "NETAVARK-HOSTPORT-SETMARK")
+_FRAME_RULES = _FRAME[-2:]  # these chains contain rules even without any network
+# Newer versions, as in Debian 13, add these rules to chains that they share with the networks.
+_COMMON_RULES = ("-A NETAVARK_FORWARD -m conntrack --ctstate INVALID -j DROP", "-A NETAVARK_ISOLATION_3 -j NETAVARK_ISOLATION_2")
+
+
+def idle_rules(saved: str) -> list[list[str]]:
+    """Return the arguments of iptables(8) that remove netavark's common rules, if no network of any user needs them.
+
+    ``saved`` is the output of iptables-save(8).
+    """
+    table, frame, chains = "", [], []
+    for line in saved.splitlines():
+        if line.startswith("*"):
+            table = line[1:]
+        elif line.startswith(":NETAVARK"):
+            chains.append((table, line[1:].split()[0]))
+        elif line.startswith("-A") and line not in _COMMON_RULES:
+            rule = shlex.split(line)[1:]
+            chain, target = rule[0], rule[rule.index("-j") + 1] if "-j" in rule else ""
+            if chain.startswith("NETAVARK") and chain not in _FRAME_RULES:
+                return []
+            if not chain.startswith("NETAVARK") and target.startswith("NETAVARK"):
+                if target not in _FRAME:
+                    return []
+                frame.append(["-t", table, "-D", *rule])
+    return [*frame, *(["-t", table, option, chain] for option in ("-F", "-X") for table, chain in chains)]
+
+
+def remove_idle_rules() -> None:
+    """Remove netavark's common rules from the packet filter if there are no networks. Ignore rules that are already gone."""
+    if (save := shutil.which("iptables-save")) is None:
+        return
+    for arguments in idle_rules(command.run([save], deadline=30).stdout):
+        with suppress(CommandFailed):
+            command.run([command.find("iptables", "iptables"), "-w", "10", *arguments], deadline=30)

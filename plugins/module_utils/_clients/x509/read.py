@@ -1,0 +1,179 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read certificates from bytes. Every certificate with dates is read, even if the cryptography library can't verify it."""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import re
+from collections.abc import Iterator
+from datetime import UTC, datetime
+from functools import lru_cache
+from hashlib import sha256
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der as walk
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import rewrite
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
+from cryptography import x509
+from cryptography.exceptions import UnsupportedAlgorithm
+from cryptography.hazmat.primitives.asymmetric import dsa, ec, rsa
+from cryptography.hazmat.primitives.asymmetric.types import PublicKeyTypes
+from cryptography.hazmat.primitives.serialization import load_der_public_key
+
+CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE")  # labels of the three kinds in OpenSSL
+# Text around blocks is ignored, and so are different or missing line breaks (RFC 7468 §2). Markers are paired in code: a regular expression for whole
+# blocks takes minutes for a megabyte of unfinished blocks, and would merge a truncated block with the next.
+_MARKER = re.compile(rb"-----(BEGIN|END) ([A-Z0-9 #]{1,40})-----")
+# Escaped characters of JSON, YAML and variable files, such as line breaks: \n, \/, \u003d.
+_ESCAPED = re.compile(rb"\\+(?:u00([0-9A-Fa-f]{2})|[nrt])?")
+_CURVES = {"secp256r1": "P-256", "secp384r1": "P-384", "secp521r1": "P-521"}
+_KEPT = 1024
+_NEVER = datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC)  # RFC 5280 §4.1.2.5
+_name = lru_cache(maxsize=_KEPT)(walk.name)  # many certificates have the same few issuers
+
+
+@lru_cache(maxsize=_KEPT)
+def certificate(data: bytes) -> Certificate:
+    """Read a certificate from DER. Raise ``InvalidInput`` for other data. Invalid parts are omitted.
+
+    Recent certificates are cached, because many chains contain the same intermediates.
+    """
+    try:
+        where = walk.parts(data)
+    except walk.NotDer as error:
+        raise InvalidInput(f"it is not a certificate: {error}") from None
+    data = data[: where.whole.end]  # a TRUSTED CERTIFICATE is followed by OpenSSL's own settings
+    try:
+        not_before, not_after = walk.validity(data, where)
+    except walk.NotDer as error:
+        raise InvalidInput(f"it is a certificate whose dates can't be read: {error}") from None
+    names, is_ca = _extensions(data, where)
+    return Certificate(
+        subject=_named(data, where.subject),
+        issuer=_named(data, where.issuer),
+        serial=f"{walk.serial(data, where):X}",
+        not_before=not_before,
+        not_after=not_after,
+        names=names,
+        fingerprint=sha256(data).hexdigest(),
+        key=_key(data),
+        is_ca=is_ca,
+        der=data,
+    )
+
+
+def revocation_list(data: bytes) -> Certificate | None:
+    """Read the issuer and the dates of a CRL (RFC 5280 §5.1) from DER; None for other data. It ends at its next update, or never."""
+    try:
+        fields = list(walk.inside(data, walk.element(data, walk.element(data, 0).start)))
+        _, issuer, begins, *others = fields[1:] if fields and fields[0].tag == walk.INTEGER else fields
+        ends = walk.moment(data, others[0]) if others and others[0].tag in (walk.UTC_TIME, walk.GENERALIZED_TIME) else _NEVER
+        name = _named(data, issuer)
+        return Certificate(f"CRL of {name}", name, "", walk.moment(data, begins), ends, fingerprint=sha256(data).hexdigest())
+    except ValueError:
+        return None
+
+
+@lru_cache(maxsize=_KEPT)
+def parse(data: bytes) -> x509.Certificate | None:
+    """Return the library's object with all extensions, for verification; None if the library rejects even a rewritten copy.
+
+    A copy (rewrite.py) has neither names nor dates nor the signed bytes. Take these from ``Certificate`` and ``signed_bytes``.
+    """
+    where = walk.parts(data)
+    found = None if rewrite.odd(data, where) else _loaded(data)
+    for additional in (True, False):
+        if found is None:
+            try:
+                found = _loaded(rewrite.rewritten(data, where, additional))
+            except (walk.NotDer, IndexError):  # an invalid extension
+                return None
+    return found
+
+
+def _loaded(data: bytes) -> x509.Certificate | None:
+    try:
+        parsed = x509.load_der_x509_certificate(data)
+        _ = parsed.extensions  # parsed on first access, which may fail
+    except (ValueError, TypeError, UnsupportedAlgorithm, x509.InvalidVersion, x509.DuplicateExtension, x509.UnsupportedGeneralNameType):
+        return None
+    return parsed
+
+
+@lru_cache(maxsize=_KEPT)
+def public_key(data: bytes) -> PublicKeyTypes:
+    """Return the public key of a certificate in DER. Raise ``ValueError`` or ``UnsupportedAlgorithm`` if the library does not support it."""
+    return load_der_public_key(key_bytes(data))
+
+
+def key_bytes(data: bytes) -> bytes:
+    """Return the public key of a certificate in DER (SubjectPublicKeyInfo)."""
+    key = walk.parts(data).key
+    return data[key.begin : key.end]
+
+
+def signed_bytes(data: bytes) -> bytes:
+    """Return the part of a certificate that its issuer signed (tbsCertificate)."""
+    body = walk.element(data, walk.element(data, 0).start)
+    return data[body.begin : body.end]
+
+
+def pem_blocks(data: bytes) -> Iterator[tuple[str, bytes | None]]:
+    """Yield the label and content of each PEM block. The content is None if it is truncated, not base64, or encrypted as in RFC 1421."""
+    begun: re.Match[bytes] | None = None
+    for marker in _MARKER.finditer(data):
+        if marker[1] == b"BEGIN":
+            if begun:
+                yield begun[2].decode(), None
+            begun = marker
+        elif begun:
+            yield begun[2].decode(), _content(data[begun.end() : marker.start()]) if begun[2] == marker[2] else None
+            begun = None
+    if begun:
+        yield begun[2].decode(), None
+
+
+def _content(text: bytes) -> bytes | None:
+    if b"\\" in text:  # never part of base64, so it must be an escaped character
+        text = _ESCAPED.sub(lambda match: bytes.fromhex(match[1].decode()) if match[1] else b"", text)
+    try:
+        return base64.b64decode(b"".join(text.split()), validate=True)
+    except binascii.Error:
+        return None
+
+
+def _named(data: bytes, name: walk.Element) -> str:
+    try:
+        return _name(data[name.begin : name.end])
+    except walk.NotDer:
+        return ""
+
+
+def _extensions(data: bytes, where: walk.Parts) -> tuple[tuple[str, ...], bool]:
+    """Return the alternative names, and whether it is an authority. An invalid part does not hide the others."""
+    names: tuple[str, ...] = ()
+    is_ca = False
+    try:
+        found = walk.extensions(data, where)
+        if walk.ALTERNATIVE_NAMES in found:
+            names = tuple(walk.alternative_names(data, walk.value(data, found[walk.ALTERNATIVE_NAMES])))
+        if walk.BASIC_CONSTRAINTS in found:
+            is_ca = walk.is_authority(data, walk.value(data, found[walk.BASIC_CONSTRAINTS]))
+    except walk.NotDer:
+        pass
+    return names, is_ca
+
+
+def _key(data: bytes) -> str:
+    try:
+        key = public_key(data)
+    except (ValueError, UnsupportedAlgorithm):
+        return "unknown"
+    if isinstance(key, ec.EllipticCurvePublicKey):
+        return f"EC {_CURVES.get(key.curve.name, key.curve.name)}"
+    if isinstance(key, rsa.RSAPublicKey | dsa.DSAPublicKey):
+        return f"{'RSA' if isinstance(key, rsa.RSAPublicKey) else 'DSA'} {key.key_size}"
+    # Ed25519PublicKey, MLDSA65PublicKey, ...: classes have the names of algorithms, and new versions of the library add some.
+    return type(key).__name__.removesuffix("PublicKey")

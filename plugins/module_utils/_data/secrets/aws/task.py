@@ -1,0 +1,17 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``secretsmanager_secret``."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.ensure import Result, ensure
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import request
+
+
+def secretsmanager_secret(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    wanted = request(params)
+    return ensure(connect(params, progress), wanted, check_mode)

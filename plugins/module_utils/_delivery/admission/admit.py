@@ -1,0 +1,189 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Admit a release or refuse it, right before it is applied or written, and keep the descriptions of what was admitted."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, Rejected, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import bypass
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, Served, shape, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Description, Entry
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Refusals, gaining, images_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import migration
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
+
+
+@dataclass(frozen=True)
+class Admitted:
+    changed: bool = False
+    warnings: list[str] = field(default_factory=list)
+
+
+class Admission:
+    """The checks of one run. Each raises an error, or adds to the warnings."""
+
+    def __init__(self, scene: Scene, now: datetime, started: Started, check: bool, listing: Listing) -> None:
+        self._scene, self._now, self._started, self._check = scene, now, started, check
+        self._purpose = scene.scope["purpose"]
+        self._listing, self._warnings = listing, listing.warnings
+        if scene.unknown and not scene.scope["tree"]:
+            raise Unreachable(f"nothing was released, because it is unknown what {scene.environment} runs: {scene.unknown}")
+
+    def rollback(self, revision: str) -> Admitted:
+        """Admit an earlier revision. It has served here, so only a rejection speaks against it."""
+        manifests = history.chosen(self._scene.revisions, revision).manifests
+        self._refuse_rejected(manifests, "choose another revision, with -e revision=<number>")
+        return Admitted(self._listing.before(manifests, back=True), self._warnings)
+
+    def built(self, images: Mapping[str, Mapping[str, str]]) -> Admitted:
+        """Ask for the bypass of a checkout as soon as its digests are known, so that a refused one provisions nothing."""
+        wanted = {name: image["reference"] for name, image in images.items()}
+        if self._scene.promoted and not wanted.items() <= {name: each.image for name, each in self._scene.served(wanted).items()}.items():
+            bypass.granted(self._scene.rejections, sorted(wanted.values()), self._now, self._started)
+        return Admitted()
+
+    def release(self, definitions: Sequence[Object], listed: Sequence[Listed], imported: Mapping[str, str]) -> Admitted:
+        scene, promotes = self._scene, self._purpose == "promote"
+        if not (promotes and self._check):  # the gates answer for a plan
+            self._refuse_rejected(definitions, "release another version; playbooks/rollout.yml takes it out of a rollout that has begun")
+        if self._purpose == "render" and scene.current:
+            return Admitted(False, self._warnings)
+        if not scene.wanted and scene.records.problem:
+            raise Conflict(f"{scene.scope['ledger']}, line {scene.records.line}: {scene.records.problem}; so the current release is unknown")
+        descriptions = {each.name: _described(each, definitions) for each in listed}
+        served, new = scene.served(descriptions), versions(definitions)
+        entries = {each.name: _entry(each, new[each.name], descriptions[each.name], definitions, imported) for each in listed}
+        if promotes:
+            entries = self._promoted(entries, served, definitions)
+        elif scene.promoted:
+            entries = self._kept(entries, served, definitions)
+        elif scene.doubt and scene.rejections.trust and not scene.rejections.unchecked:
+            raise Unreachable(f"nothing was released, because it is unknown whether {scene.environment} has received a promotion: {scene.doubt}; {UNCHECKED}")
+        stores = not self._check and self._purpose != "render"
+        admits = self._listing.before(definitions)
+        return Admitted((stores and scene.kept.add(self._news(entries.values()), list(descriptions.values()))) or admits, self._warnings)
+
+    # -- rejections
+
+    def _refuse_rejected(self, manifests: Sequence[Object], advice: str) -> None:
+        scene, guarded = self._scene, self._scene.promoted or self._purpose == "promote"
+        if self._check and not guarded and not scene.present:  # the registry may not exist yet, or not have the images
+            return
+        # Before the first promotion, no image comes from the source, and access to it may not be set up.
+        asked = scene.rejections if guarded else replace(scene.rejections, source="")
+        verdicts, new = asked.verdicts(images_of(manifests), self._now), gaining(manifests, [*scene.present, *self._untouched(manifests)])
+        gains, runs = (Refusals.among(verdict for image, verdict in verdicts.items() if (image in new) is side) for side in (True, False))
+        if gains.rejected:
+            raise Rejected(f"nothing was changed, because a rejected image gains no users: {gains.rejected}; {advice}")
+        # render.yml only writes what the environment has admitted before.
+        if gains.unknown and guarded and asked.rules and not asked.unchecked and self._purpose != "render":
+            raise Unreachable(f"nothing was changed: {gains.unknown}; {UNCHECKED}")
+        self._warnings += filter(None, (gains.unknown, runs.unknown))
+        if runs.rejected:
+            self._warnings.append(f"a rejected image runs, and stays: {runs.rejected}; replace it with {self._started.command('rollback')}, or by a release")
+
+    def _untouched(self, manifests: Sequence[Object]) -> list[Object]:
+        """Return the services that a promotion leaves as they are. Their rollouts ask for rejections themselves, and must not block a hotfix."""
+        if self._purpose != "promote":
+            return []
+        wanted, promotion = self._scene.wanted, Promotion.of(self._scene.scope["promotion"])
+        same = {name for name in versions(wanted) if not promotion.covers(name) and shape(wanted, name) == shape(manifests, name)}
+        return [each for each in wanted if service_of(each) in same]
+
+    # -- descriptions
+
+    def _promoted(self, entries: Mapping[str, Entry], served: Mapping[str, Served], definitions: Sequence[Object]) -> dict[str, Entry]:
+        """The gates have answered for the plan, which shows every change of the manifests."""
+        promotion, found = Promotion.of(self._scene.scope["promotion"]), {}
+        for name, each in entries.items():
+            before = served.get(name)
+            if each.tag and promotion.covers(name) and not (promotion.back and before and before.entry and before.entry.bypass and _same(each, before)):
+                found[name] = replace(each, promoted=True)
+                continue
+            if each.tag and before and before.entry is None and not self._fits(name, before, definitions):
+                self._warnings.append(f"no score.yaml of {name} {before.label} was kept, so that of the checkout is used: check the plan")
+            found[name] = replace(each, promoted=self._scene.promoted, bypass=before.entry.bypass if before and before.entry and _same(each, before) else {})
+        return found
+
+    def _kept(self, entries: Mapping[str, Entry], served: Mapping[str, Served], definitions: Sequence[Object]) -> dict[str, Entry]:
+        """Admit what serves. Anything else is a checkout, which needs a bypass."""
+        unknown = [name for name, each in entries.items() if name in served and served[name].entry is None and served[name].image == each.image]
+        fits = {name: self._fits(name, served[name], definitions) for name in unknown}
+        if self._purpose == "render" and not self._scene.kept.entries:  # the ledger of an earlier release of Slipway has only the promoted services
+            fits |= dict.fromkeys(entries.keys() - served.keys())
+        unproven = [name for name in sorted(fits) if fits[name] is None]
+        self._warnings += [f"no score.yaml of {name} was kept, so that of the checkout is used: check the commit" for name in unproven]
+        same = {name for name, each in entries.items() if (fits[name] is not False if name in fits else name in served and _same(each, served[name]))}
+        others = sorted({*entries, *served} - same)
+        if others and self._purpose != "checkout":
+            raise Denied(self._refusal(others, [name for name in others if name in served and served[name].entry is None]))
+        built = sorted(each.image for each in entries.values() if each.tag)
+        granted = bypass.granted(self._scene.rejections, built, self._now, self._started) if others else {}
+        found = {name: replace(each, promoted=True) for name, each in entries.items() if name not in unproven}
+        for name, each in found.items():
+            before = served[name].entry if name in same else None
+            found[name] = replace(each, bypass=before.bypass if before else {} if name in same else granted.get(each.image) or granted[built[0]])
+        return found
+
+    def _fits(self, name: str, served: Served, definitions: Sequence[Object]) -> bool | None:
+        """Tell whether the checkout gives the manifests that serve, and so has their score.yaml. None if there are none to compare with."""
+        running = self._scene.wanted or self._scene.present
+        if versions(running).get(name, Served("", "")).image != served.image:
+            return None
+        return shape(running, name) == shape(definitions, name)
+
+    def _refusal(self, names: Collection[str], undescribed: Collection[str]) -> str:
+        site, start = self._started.command("site"), f"nothing was released: {self._scene.environment} receives promotions"
+        if undescribed:
+            return (
+                f"{start}, but no score.yaml of {', '.join(undescribed)} was kept, and this checkout gives other manifests than those that run. Run this once "
+                f"from the commit that was promoted, which keeps its score.yaml; or promote a version, also the same one: {self._started.command('promote')}"
+            )
+        return (
+            f"{start}, and this release differs from the promoted one in {', '.join(names)}. To keep that, run: {site}\n"
+            f"  To release the checkout with a signed bypass, run: {site} -e checkout=true"
+        )
+
+    def _news(self, entries: Iterable[Entry]) -> list[Entry]:
+        """Return the entries that differ from the last one of their service. A promotion of what runs already differs, too."""
+        last = {each.service: each for each in self._scene.kept.entries}
+        promotes = self._purpose == "promote"
+        alias = self._scene.scope.get("tag") or ""
+        entries = [replace(each, alias=alias if each.tag else "") for each in entries]
+        entries = [
+            replace(each, alias=last[each.service].alias) if not alias and each.service in last and replace(last[each.service], alias="") == each else each
+            for each in entries
+        ]
+        news = [each for each in entries if last.get(each.service) != each or (promotes and each.promoted and not last[each.service].promoted)]
+        order = max([self._now.timestamp(), *(each.order + 1 for each in last.values())])
+        return [replace(each, records=len(self._scene.records.records), order=order) for each in news]
+
+
+def _described(listed: Listed, definitions: Sequence[Object]) -> Description:
+    found = listed.description()
+    return replace(found, files={**found.files, **migration.note(definitions, listed.name)})
+
+
+def _entry(listed: Listed, version: Served, description: Description, definitions: Sequence[Object], imported: Mapping[str, str]) -> Entry:
+    used = images_of(each for each in definitions if service_of(each) == listed.name)
+    item = {key: value for key, value in listed.item.items() if key not in ("name", "source")}
+    own = {name: image for name, image in imported.items() if image in used}
+    return Entry(listed.name, version.image, version.tag, description.name, shape(definitions, listed.name), item, own)
+
+
+def _same(entry: Entry, served: Served) -> bool:
+    """Tell whether a service keeps its version. A variable of the inventory may name another tag of an image, but no tag may get another digest."""
+    kept = served.entry
+    if kept is None or kept.description != entry.description or (entry.tag and entry.image != served.image):
+        return False
+    return all(kept.imported.get(name, image) == image for name, image in entry.imported.items())

@@ -1,0 +1,75 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the services of a checkout. Their mistakes are left to ``score_info``, which explains them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, SCORE, read_file, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Description
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file, migration
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import score_file
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.monitoring_files import FOLDER, files_in
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.reading import mounts
+
+
+@dataclass(frozen=True)
+class Listed:
+    """An item of ``slipway_services``, with the path and the content of its score.yaml. ``name`` is empty if neither tells it."""
+
+    name: str
+    item: Mapping[str, Any]
+    path: Path
+    data: Mapping[str, Any]
+
+    @property
+    def built(self) -> bool:
+        """Whether the service is built from source. So is one whose score.yaml can't be read, because it then has no image to name."""
+        containers = self.data.get("containers")
+        return not isinstance(containers, dict) or any(isinstance(each, dict) and each.get("image") == "." for each in containers.values())
+
+    def description(self) -> Description:
+        """Read a valid service."""
+        folder = self.path.parent
+        names = {self.path.name, *self._named(), *(f"{FOLDER}/{path.name}" for path in files_in(folder / FOLDER) if path.is_file())}
+        names |= {migration.NOTE} if (folder / migration.NOTE).is_file() else set()
+        # The lines of an envFile that score.yaml replaces may be secret, and must not be kept.
+        variables = {name: dotenv.written(each) for name, each in env_file.read(self.data, folder).files.items()}
+        return Description(self.path.name, {name: read_file(folder / name, KEPT) for name in names} | variables)
+
+    def differences(self, other: Description) -> list[str]:
+        """Return the files in which another description differs. If this one is gone or invalid, that is its score.yaml."""
+        try:
+            files = self.description().files
+        except (SlipwayError, OSError, ValueError, LookupError, TypeError, AttributeError):
+            return [other.score]
+        names = {*files, *other.files} - {migration.NOTE}  # no checkout has it
+        return sorted((name for name in names if files.get(name) != other.files.get(name)), key=lambda name: (name != other.score, name))
+
+    def _named(self) -> Iterator[str]:
+        for container in self.data["containers"].values():
+            yield from (details["source"] for _, _, details in mounts(container.get("files")) if "source" in details)
+        for resource in self.data.get("resources", {}).values():
+            if resource["type"] == "flags" and (file := resource.get("params", {}).get("file")):
+                yield file
+
+
+def listed(items: Sequence[Mapping[str, Any]], project: Path) -> list[Listed]:
+    return [_listed(item, score_file(str(item.get("source") or ""), project)) for item in items]
+
+
+def _listed(item: Mapping[str, Any], path: Path) -> Listed:
+    try:
+        document, _ = parse(read_text(path, SCORE), str(path))
+    except (OSError, ValueError):
+        document = None
+    data = document.data if document and isinstance(document.data, dict) else {}
+    named = data["metadata"].get("name") if isinstance(data.get("metadata"), dict) else ""
+    return Listed(str(item.get("name") or named or ""), item, path, data)

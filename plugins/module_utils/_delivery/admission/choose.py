@@ -1,0 +1,116 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose for each service whether a run takes it from the checkout, keeps it as it serves, or leaves it out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from typing import Any, ClassVar
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.back import back, without_records
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion, Taken, verified
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, Served
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import way_back
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.release import runnable
+
+
+@dataclass(frozen=True)
+class Chosen:
+    """``sources``: for each item of ``slipway_services``; "" leaves it out. ``unlisted``: the items of kept services that the checkout lacks.
+
+    ``images`` and ``imported``: of the kept services. ``keeps_all``: nothing comes from the checkout. ``definitions``: what runs, for render.yml.
+    ``requested`` and ``pinned``: see ``Taken``. ``way_back``: that field of a rollback's plan.
+    """
+
+    sources: list[str] = field(default_factory=list)
+    unlisted: list[dict[str, Any]] = field(default_factory=list)
+    images: dict[str, dict[str, str]] = field(default_factory=dict)
+    imported: dict[str, str] = field(default_factory=dict)
+    keeps_all: bool = False
+    definitions: list[Object] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    requested: dict[str, dict[str, str]] = field(default_factory=dict)
+    pinned: dict[str, str] = field(default_factory=dict)
+    way_back: dict[str, Any] = field(default_factory=dict)
+    changed: ClassVar[bool] = False
+
+
+def choose(scene: Scene, listed: Sequence[Listed], now: datetime) -> Chosen:
+    purpose = scene.scope["purpose"]
+    if purpose == "render" and scene.current:
+        # Like a rollback, the files must not run the migration of an older version against the newer schema.
+        manifests = runnable(scene.current.manifests, scene.current if scene.current.restores else None)
+        return Chosen(definitions=list(manifests))
+    warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {scene.unknown}"] if scene.unknown else []
+    if purpose != "promote" and not scene.promoted:
+        return Chosen(warnings=warnings if purpose == "render" else [])
+    served = scene.served([each.name for each in listed])
+    if purpose == "promote":
+        promotion, taken = Promotion.of(scene.scope["promotion"]), Taken(warnings=warnings)
+        return _returning(scene, listed, served, promotion, taken) if promotion.back else _promoting(scene, listed, served, promotion, taken, now)
+    chosen = _keeping(scene, listed, served, purpose == "keep" and bool(served), warnings)
+    gone = way_back.removed(scene.records.records) - served.keys() if purpose == "render" else ()
+    return replace(chosen, sources=["" if each.name in gone else source for each, source in zip(listed, chosen.sources, strict=True)])
+
+
+def as_released(scene: Scene, listed: Sequence[Listed]) -> Chosen:
+    """Keep every service as it was released, also in an environment without promotions."""
+    return replace(_keeping(scene, listed, scene.served([each.name for each in listed]), True, []), notes=[])
+
+
+def _promoting(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken, now: datetime) -> Chosen:
+    """Services without a build have no versions: they come with the others. A promotion of all services also removes those that the checkout lacks."""
+    coming = {each.name for each in listed if promotion.covers(each.name) or not each.built}
+    beside = {} if coming >= {each.name for each in listed} else {name: each for name, each in served.items() if name not in coming}
+    chosen = _keeping(scene, listed, beside, False, [])
+    taken.pin("", {name: image.partition("@")[2] for name, image in chosen.imported.items()})
+    verified(scene, listed, promotion, taken, now)
+    return _with(chosen, listed, taken)
+
+
+def _returning(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:
+    if not any(promotion.version.values()):  # promote.yml refuses that
+        return _keeping(scene, listed, served, False, taken.warnings)
+    if not promotion.registry:  # promote.yml asks again when it has one
+        return _keeping(scene, listed, without_records(scene, listed, served, promotion), False, taken.warnings)
+    found = back(scene, listed, served, promotion, taken)
+    chosen = _with(_keeping(scene, listed, found.kept, False, []), listed, taken)
+    present = {*found.kept, *taken.requested}
+    unlisted = {each["name"]: each for each in chosen.unlisted}
+    for name, item in found.items.items():
+        unlisted[name] = {**item, "name": name, "source": taken.paths.get(name) or unlisted[name]["source"]}
+    sources = [source if each.name in present else "" for each, source in zip(listed, chosen.sources, strict=True)]
+    return replace(chosen, sources=sources, unlisted=[unlisted[name] for name in sorted(unlisted)], way_back=found.asked)
+
+
+def _with(chosen: Chosen, listed: Sequence[Listed], taken: Taken) -> Chosen:
+    sources = [taken.paths.get(each.name, source) for each, source in zip(listed, chosen.sources, strict=True)]
+    return replace(chosen, sources=sources, requested=taken.requested, pinned=taken.pinned, warnings=taken.warnings)
+
+
+def _keeping(scene: Scene, listed: Sequence[Listed], kept: Mapping[str, Served], keeps_all: bool, warnings: list[str]) -> Chosen:
+    paths = {name: str(path) for name, each in kept.items() if each.entry and (path := scene.kept.source(each.entry))}
+    entries = {name: each.entry for name, each in kept.items() if each.entry and name in paths}
+    names = {each.name for each in listed}
+    new = sorted(name for name in names - set(kept) if name and keeps_all)
+    unlisted = sorted(set(entries) - names)
+    notes = [
+        f"{scene.environment} receives promotions, so this run keeps {', '.join(f'{name} {each.label}' for name, each in kept.items())}, each with the "
+        "score.yaml of its promotion; the inventory's settings apply",
+        *(f"{name} is left out until it is promoted" for name in new),
+        *(f"{name} is not in slipway_services; it stays until a promotion of all services removes it" for name in unlisted),
+    ]
+    return Chosen(
+        ["" if each.name in new else paths.get(each.name, str(each.item.get("source") or each.path)) for each in listed],
+        [{**entries[name].item, "name": name, "source": paths[name]} for name in unlisted],
+        {name: {"reference": each.image, "tag": each.tag} for name, each in kept.items() if each.tag},
+        {name: image for each in entries.values() for name, image in each.imported.items()},
+        keeps_all,
+        notes=notes if keeps_all else [],
+        warnings=warnings,
+    )

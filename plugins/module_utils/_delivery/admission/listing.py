@@ -1,0 +1,163 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which images the cluster admits in the services' namespace: those of the release that comes, of the kept ones, and the helpers.
+
+The list follows from the history and the inventory, so the next run corrects what an interrupted one left. An image of a service enters it only through
+``_distrusted``, and no image leaves it while a workload uses it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from itertools import chain
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, Unreachable, Untrusted
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ADMITTED
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, signatures
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.admission import images_in, key
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
+
+
+@dataclass
+class Listing:
+    """``setting``: the option ``admission``. Each public method returns whether the policy changed, or would in check mode."""
+
+    scene: Scene
+    setting: Mapping[str, Any] | None
+    now: datetime
+    check: bool
+    progress: Progress
+    warnings: list[str] = field(default_factory=list)
+
+    def before(self, manifests: Sequence[Object], back: bool = False) -> bool:
+        """List the images of a release that is about to begin. ``back``: it is an earlier one."""
+        scene = self.scene
+        if self.setting is None or (scene.store is None and not scene.unknown):
+            return False
+        if scene.scope["purpose"] == "render":
+            self._warn_unlisted(manifests)
+            return False
+        if scene.store is None:
+            if self.setting["enabled"] and manifests and not self.check:
+                raise Unreachable(f"nothing was written, because the cluster would refuse images that it was not told of: {scene.unknown}")
+            return False
+        if not self.setting["enabled"]:
+            return admission.remove(scene.store.client, self._namespace, self.check, self.progress)
+        try:
+            return self._ensure(scene.store.client, manifests, back)
+        except Denied as error:
+            self._without_rights(scene.store.client, manifests, error)
+            return False
+
+    def settle(self) -> bool:
+        """Follow new helpers, and releases that have failed or left the history."""
+        return self.before(())
+
+    @property
+    def _namespace(self) -> str:
+        return str(self.scene.scope["namespace"])
+
+    @property
+    def _helpers(self) -> list[str]:
+        return list(self.setting["images"]) if self.setting else []
+
+    def _ensure(self, client: Client, manifests: Sequence[Object], back: bool) -> bool:
+        scene, old = self.scene, admission.listed(client, self._namespace)
+        running = [*scene.present, *(each for revision in history.pending(scene.revisions) for each in revision.manifests)]
+        kept = [each.manifests for each in scene.revisions if each.status in (history.DEPLOYED, history.SUPERSEDED)]
+        if old is None:
+            if back or not (manifests or scene.present):
+                return False
+            admission.check_served(client)
+        # Only the first list takes images from the history or the tree, which others can write, too.
+        asked = [*kept, running, manifests] if old is None else [manifests]
+        new = [image for image in images_in(chain(*asked)) if image not in (old or ())]
+        distrusted = self._distrusted(new, {each.image for release in asked for each in versions(release).values() if each.tag})
+        waiting = distrusted.keys() & images_in(running) if old is None else set()
+        if refused := [f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted.keys() - waiting]:
+            raise Untrusted(
+                f"nothing was released, because {scene.environment} admits only images that a key of its policy has signed: {'; '.join(refused)}\n"
+                "  Promote a signed version, or build with such a key as promotion_builder."
+            )
+        if waiting:  # neither its pods nor the restore after a failed release could start
+            why = "; ".join(f"{image} runs, with {distrusted[image]}" for image in sorted(waiting))
+            self.warnings += [f"the cluster admits every image in {self._namespace} until a signed release serves: {why}"] if manifests else []
+            return False
+        images = list(dict.fromkeys([*(old or ()), *(image for image in new if image not in distrusted), *self._helpers]))
+        needed = {*images_in([*running, *manifests]), *self._helpers}
+        # A rollback may not have the Lease yet, and another run may just have listed its images.
+        return self._write(client, old, self._pruned(client, images, needed, set(images if back else images_in(chain(*kept)))))
+
+    def _pruned(self, client: Client, images: Sequence[str], needed: set[str], kept: set[str]) -> list[str]:
+        """In a full list, the oldest of the ``kept`` images make room. A rollback lists them again."""
+        if self.scene.scope["pulls"]:  # its history is in git, where a commit can be reverted
+            services = {_repository(image) for image in needed.difference(self._helpers)}
+            kept = kept.union(*([image for image in images if _repository(image) == each][-history.KEEP :] for each in services))
+        if (needed | kept).issuperset(images) and len(images) <= ADMITTED.most:
+            return list(images)
+        used = set(map(key, admission.in_use(client, self._namespace)))
+        staying = {image for image in images if image in needed or key(image) in used}
+        spare = [image for image in reversed(images) if image in kept and image not in staying]
+        staying.update(spare[: max(0, ADMITTED.most - len(staying))])
+        return [image for image in images if image in staying]
+
+    def _write(self, client: Client, old: Sequence[str] | None, images: Sequence[str]) -> bool:
+        objects = admission.manifests(self._namespace, self.scene.environment, images)
+        keys = set(map(key, (admission.NOTHING, *images)))
+        if old is None and (foreign := [image for image in admission.in_use(client, self._namespace) if key(image) not in keys]):
+            self.warnings.append(
+                f"workloads in {self._namespace} use images that no release has, so they can start no new pods: {', '.join(foreign)}; "
+                "add these to slipway_admission.images, or move the workloads"
+            )
+        before = keys if old is None else set(map(key, old))
+        return admission.write(client, self._namespace, objects, [image for image in images if key(image) not in before], self.check, self.progress)
+
+    def _distrusted(self, images: Sequence[str], built: Collection[str]) -> dict[str, str]:
+        """Return the reason for each built image that the policy's keys do not vouch for. In check mode, the images may not be there yet."""
+        asked = self.scene.rejections if images and not self.check else None
+        if asked is None or asked.rules is None:
+            return {}
+        rules, trust = asked.rules, asked.trust
+        if trust is None:
+            self.warnings.append(f"images are admitted without a look at their signatures, because keys of the policy of {asked.environment} do not exist")
+            return {}
+        if foreign := [image for image in images if image not in built and image not in self._helpers]:
+            self.warnings.append(f"these images are admitted without a signature, because a service names them and does not build them: {', '.join(foreign)}")
+        wanted, found = rules.signatures or signatures.Signatures(frozenset(rules.keys), 1), dict[str, str]()
+        with asked.connect() as connect:
+            for image in (each for each in images if each in built):
+                candidate, named = asked.candidate(image), Reference.parse(image)
+                facts = gather(candidate, [Place(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
+                (verdict,) = bypass.apply([signatures.gate(wanted, candidate, facts, self.now)], bypass.read(rules.bypass, candidate, facts, self.now))
+                found |= {image: verdict.reason} if verdict.outcome != "allow" else {}
+        return found
+
+    def _without_rights(self, client: Client, manifests: Sequence[Object], error: Denied) -> None:
+        """Go on if the policy admits the release as it is, as in a rollback."""
+        if error.facts.get("status") != 403 or admission.POLICY.kind.lower() not in error.message.lower():
+            raise error
+        if manifests and admission.refused(client, self._namespace, [*images_in(manifests), admission.UNLISTED]) != admission.UNLISTED:
+            raise Denied(
+                f"nothing was released, because its images can't be listed for admission: {error.message}\n"
+                f"  Ask for the rights on {admission.POLICY.plural} and their bindings (docs/admission.md), or set slipway_admission.enabled: false."
+            ) from None
+        self.warnings.append(f"the list of admitted images stays as it is: {error.message}")
+
+    def _warn_unlisted(self, manifests: Sequence[Object]) -> None:
+        store = self.scene.store if self.setting and self.setting["enabled"] and manifests else None
+        if store and (image := admission.refused(store.client, self._namespace, images_in(manifests))):
+            self.warnings.append(f"the cluster will refuse {image}, which was never released there: run site.yml or promote.yml before you commit")
+
+
+def _repository(image: str) -> str:
+    return image.partition("@")[0]

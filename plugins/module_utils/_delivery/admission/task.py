@@ -1,0 +1,51 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the modules ``serving_*``."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.admit import Admission, Admitted
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.attach import Attached, attach
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.choose import Chosen, choose
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.publish import Published, publish
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene
+
+
+def serving_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Chosen:
+    scope = params["scope"]
+    if scope["purpose"] == "checkout":
+        return Chosen()
+    return choose(Scene.read(params["store"], scope), checkout.listed(params["services"], Path(scope["project_dir"])), utc_now())
+
+
+def serving_attach(params: dict[str, Any], check_mode: bool, progress: Progress) -> Attached:
+    scope = params["scope"]
+    names = [each.name for each in checkout.listed(params["services"], Path(scope["project_dir"]))]
+    return attach(Scene.read(params["store"], scope), names, params["images"], check_mode)
+
+
+def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Admitted:
+    params = plain(params, "options")
+    scene, now = Scene.read(params["store"], params["scope"]), utc_now()
+    listing = Listing(scene, params.get("admission"), now, check_mode, progress)
+    if params.get("settle"):
+        return Admitted(listing.settle(), listing.warnings)
+    admission = Admission(scene, now, started, check_mode, listing)
+    if params["revision"]:
+        return admission.rollback(params["revision"])
+    if not params["definitions"]:
+        return admission.built(params["images"])
+    return admission.release(flatten(params["definitions"]), checkout.listed(params["services"], Path(params["scope"]["project_dir"])), params["imported"])
+
+
+def serving_publish(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Published:
+    return Published() if check_mode else publish(plain(params, "options"), started, utc_now())

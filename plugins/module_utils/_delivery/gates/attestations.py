@@ -1,0 +1,146 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Required attestations: tests that passed, an SBOM, provenance, a scan without findings that block (see ``scans``).
+
+Of each type, the newest statement of each suite or scanner counts, so an earlier success does not make up for a later failure. Statements of the same
+second all count, so the worse one decides. Scans with the sample database are a series of their own, which counts only if the policy names it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, scans
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    FACTS,
+    LONG_AGO,
+    SKEW,
+    Candidate,
+    Fact,
+    Facts,
+    Verdict,
+    allow,
+    deny,
+    exact,
+    moment,
+    names,
+    short,
+    span,
+    unknown,
+)
+
+GATE = "attestations"
+
+
+@dataclass(frozen=True)
+class Required:
+    """Required attestation. ``series``: a certain suite or scanner, or "" for any; ``rule``: for the findings, if it is a scan.
+
+    ``sample``: scans with the sample database count, too.
+    """
+
+    type: str
+    by: frozenset[str]
+    max_age: timedelta | None = None
+    series: str = ""
+    rule: scans.Rule | None = None
+    sample: bool = False
+
+    @property
+    def compares(self) -> bool:
+        """Whether it compares the candidate's findings with those of the running release."""
+        return self.rule is not None and not self.rule.severity
+
+
+@dataclass(frozen=True)
+class Attestations:
+    required: tuple[Required, ...]
+
+
+@dataclass(frozen=True)
+class _Judged:
+    """Code and reason of every problem with a requirement. ``remark`` is shown if there is none; ``fixes``: see ``Verdict``. ``sample``: no real scan."""
+
+    flaws: list[tuple[str, str]]
+    remark: str = ""
+    fixes: list[dict[str, str]] = field(default_factory=list)
+    sample: bool = False
+
+
+def gate(part: Attestations, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
+    # A rollback is the way out of an outage, and its digest has run here before.
+    asked = [required for required in part.required if not (candidate.rollback and required.compares)]
+    if not asked:
+        return allow(GATE, "rollback: no scan is needed", "rollback")
+    if why := facts.why_unknown(FACTS, candidate.digest):
+        return unknown(GATE, f"the attestations of {short(candidate.digest)}", why)
+    judged = [_judge(required, candidate, facts, now) for required in asked]
+    flaws = list(dict.fromkeys(flaw for one in judged for flaw in one.flaws))
+    has = ", ".join(_had(required, one) for required, one in zip(asked, judged, strict=True))
+    code = "sample" if any(one.sample for one in judged) else "ok"
+    verdict = deny(GATE, flaws[0][0], "; ".join(text for _, text in flaws)) if flaws else allow(GATE, f"has {has}", code)
+    return replace(verdict, fixes=tuple(fix for one in judged for fix in one.fixes))
+
+
+def _had(required: Required, judged: _Judged) -> str:
+    return _title(required) + (" with the sample database only" if judged.sample else "") + (f" (findings: {judged.remark})" if judged.remark else "")
+
+
+def _title(required: Required) -> str:
+    return f"{required.type} ({required.series})" if required.series else required.type
+
+
+def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime) -> _Judged:
+    title = _title(required)
+    remedy = f": run {scans.command(candidate, facts)}" if required.type == "scanned" and required.series in ("", "grype") else ""
+    newest = _newest(required, facts, candidate.digest, now)
+    if not newest:
+        return _Judged([("missing", f"{title} by {names(required.by)} is missing{remedy}")])
+    recent = [fact for fact in newest if required.max_age is None or now - fact.time <= required.max_age]
+    fresh = [fact for fact in recent if required.sample or not findings.by_sample(fact)]
+    if recent and not fresh:
+        real = f"{remedy} where grype's database can be reached, or set slipway_scan_database"
+        return _Judged([("missing", f"{title} was made with the sample database, which only a policy with `sample: true` accepts{real}")])
+    if not fresh and required.max_age is not None:
+        last = max(fact.time for fact in newest)
+        age = "has no time that can be read" if last == LONG_AGO else f"dates from {moment(last)}, {span(now - last)} ago"
+        return _Judged([("too_old", f"{title} {age}; the limit is {exact(required.max_age)}{remedy}")])
+    if required.rule:
+        return replace(_scans(required, required.rule, fresh, candidate, facts, now), sample=all(map(findings.by_sample, fresh)))
+    failed = [fact for fact in fresh if required.type == "tested" and fact.predicate.get("passed") is not True]
+    return _Judged([("failed", f"{title}: {fact.predicate.get('suite')} failed at {moment(fact.time)}") for fact in failed])
+
+
+def _scans(required: Required, rule: scans.Rule, fresh: Sequence[Fact], candidate: Candidate, facts: Facts, now: datetime) -> _Judged:
+    results = [(f"{_title(required)} by {findings.scanner(fact)}", findings.read(fact)) for fact in fresh]
+    if rule.severity:
+        # An unreadable list counts as a finding.
+        listed = [(title, [scan.unknown] if scan == findings.UNREADABLE else scans.above(rule, scan.findings, now)) for title, scan in results]
+        judged = _Judged([("findings", f"{title} has findings above {rule.severity}: {', '.join(found)}") for title, found in listed if found])
+        results = [(title, scan) for title, scan in results if scan != findings.UNREADABLE]
+    else:
+        comparison, every = scans.Comparison(rule, required.by, candidate, facts, now), [one for _, scan in results for one in scan.findings]
+        flaws, remark = comparison.judge(every)
+        judged = _Judged([(code, f"{_title(required)} {text}") for code, text in flaws], remark, comparison.fixes(every))
+    return replace(judged, flaws=[*judged.flaws, *(("unknown", f"{title} is UNKNOWN: {scan.unknown}") for title, scan in results if scan.unknown)])
+
+
+def _newest(required: Required, facts: Facts, digest: str, now: datetime) -> list[Fact]:
+    """Return the statements of the newest second of each suite or scanner."""
+
+    def trusted(kind: str) -> list[Fact]:
+        return [fact for fact in facts.of(kind, digest) if fact.by in required.by and fact.time <= now + SKEW and required.series in ("", _series(fact))]
+
+    found = trusted(required.type)
+    # With a severity, other tools' statements only stand in for missing ones, so that a policy which passes without them still passes.
+    if required.type == "scanned" and (required.compares or all(map(findings.by_sample, found))):
+        found += [fact for kind in findings.FOREIGN for fact in trusted(kind)]
+    last = {(_series(fact), findings.by_sample(fact)): fact.time.replace(microsecond=0) for fact in sorted(found, key=lambda fact: fact.time)}
+    return [fact for fact in found if fact.time >= last[_series(fact), findings.by_sample(fact)]]
+
+
+def _series(fact: Fact) -> str:
+    """Return the name that distinguishes statements of the same type."""
+    return findings.scanner(fact) if fact.type in findings.TYPES else str(fact.predicate.get("suite", "")) if fact.type == "tested" else ""

@@ -1,0 +1,210 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which findings of a scan block a promotion.
+
+With a severity, all findings above it block. Without one, those block that a team can mend: exploited ones, and fixable ones of high severity or above
+that are new to the environment, or whose fix has been known for longer than the grace.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, vex
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import Finding, rank, spelled
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    FACTS,
+    LONG_AGO,
+    RELEASES,
+    SKEW,
+    Candidate,
+    Fact,
+    Facts,
+    exact,
+    moment,
+    short,
+)
+
+GRACE = timedelta(days=30)
+LONGEST_EXCUSE = timedelta(days=90)
+_LISTED = 10
+_SCAN = "ansible-playbook slipway.platform.scan -i"  # works in a project and in a checkout
+
+
+@dataclass(frozen=True)
+class Exemption:
+    """A finding that ``owner`` accepts until ``expires`` (UTC). Only a rule with a severity may leave out ``package``."""
+
+    id: str
+    owner: str
+    reason: str
+    expires: datetime
+    package: str = ""
+
+
+@dataclass(frozen=True)
+class Rule:
+    """``severity``: the highest that findings may have, or "" to block what a team can mend. ``claims``: those of the policy's OpenVEX files."""
+
+    severity: str = ""
+    grace: timedelta = GRACE
+    exceptions: tuple[Exemption, ...] = ()
+    claims: tuple[vex.Claim, ...] = ()
+
+
+def command(candidate: Candidate, facts: Facts) -> str:
+    """Return the command that scans a candidate. It names the image unless that runs in the previous environment."""
+    running = facts.releases.get(candidate.upstream)
+    named = "" if running and running.digest == candidate.digest else f" -e image={candidate.source}"
+    return f"{_SCAN} {candidate.upstream or candidate.environment}{named}"
+
+
+def above(rule: Rule, found: Iterable[Finding], now: datetime) -> list[str]:
+    """Return the findings above the severity that no exception covers."""
+    listed = []
+    for finding in found:
+        if rank(finding.severity) > rank(rule.severity):
+            exception = max(_exceptions(rule, finding), key=lambda entry: entry.expires, default=None)
+            if exception is None or now >= exception.expires:
+                listed.append(f"{finding.id} ({finding.severity.lower() or 'unknown'}{f'; {_ended(exception, now)}' if exception else ''})")
+    return listed
+
+
+class Comparison:
+    """The candidate's findings beside those of the running release. Only statements of the keys ``by`` count."""
+
+    def __init__(self, rule: Rule, by: frozenset[str], candidate: Candidate, facts: Facts, now: datetime) -> None:
+        self._rule, self._candidate, self._now = rule, candidate, now
+        running = facts.releases.get(candidate.environment)
+        self._running = running.digest if running else ""
+        self._unknown = facts.why_unknown(RELEASES, candidate.environment) or (facts.why_unknown(FACTS, self._running) if running else "")
+        trusted = [fact for fact in facts.facts if fact.by in by and fact.time <= now + SKEW and fact.digest in (candidate.digest, self._running)]
+        self._claims = (*rule.claims, *_attached(trusted, candidate.digest))
+        self._runs: set[tuple[str, str]] = set()
+        self._sampled: dict[str, set[tuple[str, str]]] = {candidate.digest: set(), self._running: set()}
+        self._fixes: dict[tuple[str, str], datetime] = {}
+        self._scanned: dict[str, datetime] = {}
+        for fact in sorted((fact for fact in trusted if fact.type in findings.TYPES), key=lambda fact: fact.time):
+            self._learn(fact)
+        for finding, time in _recorded(facts, candidate.environment):
+            self._fixed(finding, time)
+
+    def judge(self, found: Sequence[Finding]) -> tuple[list[tuple[str, str]], str]:
+        """Return code and reason of each problem, and a summary of the findings that do not block."""
+        distinct = {(one.id, one.package, one.version, one.mendable, one.exploited): one for one in found}.values()
+        mendable = sorted((one for one in distinct if one.mendable), key=lambda one: (not one.exploited, -rank(one.severity), one.id, one.package))
+        unexcused = [(one, ended) for one in mendable if (ended := self._unexcused(one)) is not None]
+        blocking = [(one, why, ended) for one, ended in unexcused if (why := self._why(one))]
+        if not blocking:
+            return [], self._summary(len(distinct) - len(mendable), len(mendable) - len(unexcused), [one for one, _ in unexcused])
+        if self._unknown and not any(one.exploited for one, _, _ in blocking):
+            return [("unknown", f"can't be compared with what runs in {self._candidate.environment}, which could not be read: {self._unknown}")], ""
+        told = [_told(*entry) for entry in blocking[:_LISTED]] + ([f"and {len(blocking) - _LISTED} more"] if len(blocking) > _LISTED else [])
+        remedy = "upgrade or remove these packages, or add exceptions to the policy"
+        return [("findings", f"has findings to mend: {', '.join(told)}; {remedy}{self._rescan(one for one, _, _ in blocking)}")], ""
+
+    def fixes(self, found: Iterable[Finding]) -> list[dict[str, str]]:
+        """Return the start of each finding's grace. The record of the promotion keeps it, so that the next digest does not start it again."""
+        starts = {(one.id, one.package): start for one in found if one.mendable and (start := self._start(one))}
+        return [{"id": name, "package": package, "seen": f"{start:%Y-%m-%dT%H:%M:%SZ}"} for (name, package), start in sorted(starts.items())]
+
+    def _learn(self, fact: Fact) -> None:
+        """Add a scan. A digest never changes, so a finding stays in it even if a later database has lost the advisory."""
+        scan = findings.read(fact)
+        if findings.by_sample(fact):  # it starts no grace, and makes no finding an old one
+            self._sampled[fact.digest].update(key for finding in scan.findings for key in finding.keys)
+            return
+        if not scan.unknown:
+            self._scanned[fact.digest] = fact.time
+        for finding in scan.findings:
+            if fact.digest == self._running:
+                self._runs |= finding.keys
+            if finding.fixed and fact.time != LONG_AGO:
+                self._fixed(finding, fact.time)
+
+    def _fixed(self, finding: Finding, time: datetime) -> None:
+        for key in finding.keys:
+            self._fixes[key] = min(time, self._fixes.get(key, time))
+
+    def _start(self, finding: Finding) -> datetime | None:
+        return min((self._fixes[key] for key in finding.keys if key in self._fixes), default=None)
+
+    def _why(self, finding: Finding) -> str:
+        """Return the reason why a mendable finding blocks; empty during its grace."""
+        if finding.exploited:
+            return "known to be exploited"
+        start = self._start(finding)
+        if start is None and finding.keys & self._sampled[self._running]:
+            return "found with the sample database, which gives no grace"
+        if start is None or not finding.keys & self._runs:
+            return f"new in {self._candidate.environment}"
+        return f"its fix was first seen at {moment(start)}, and the limit is {exact(self._rule.grace)}" if self._now >= start + self._rule.grace else ""
+
+    def _unexcused(self, finding: Finding) -> str | None:
+        """Return None if an exception or OpenVEX covers a finding. Otherwise return the reasons why those that name it do not count."""
+        ended = [_ended(exception, self._now) for exception in _exceptions(self._rule, finding)]
+        ended = ended or [f"the exception of {one.owner} is for the package `{one.package}`, not `{finding.package}`" for one in _naming(self._rule, finding)]
+        claim = vex.newest(self._claims, finding, self._candidate, self._now)
+        if claim and claim.harmless:
+            end = claim.time + LONGEST_EXCUSE
+            ended.append(f"the OpenVEX statement of {claim.author} expired at {moment(end)}" if self._now >= end else "")
+        return "; ".join(ended) if all(ended) else None
+
+    def _rescan(self, blocking: Iterable[Finding]) -> str:
+        """Return advice if a finding may look new only because the running release was scanned before the advisory was published."""
+        last, environment = self._scanned.get(self._running), self._candidate.environment
+        real = (one for one in blocking if self._start(one) or not one.keys & self._sampled[self._candidate.digest])
+        new = any(not one.exploited and not one.keys & self._runs for one in real)
+        if not self._running or not new or (last and last >= self._scanned.get(self._candidate.digest, self._now)):
+            return ""
+        state = f"was last scanned at {moment(last)}" if last else "has no scan"
+        return f"; {short(self._running)}, which runs in {environment}, {state}: if it may have them too, run {_SCAN} {environment}"
+
+    def _summary(self, others: int, excused: int, waiting: Sequence[Finding]) -> str:
+        ends = [(start + self._rule.grace, one.id) for one in waiting if (start := self._start(one))]
+        due = f"to mend, {min(ends)[1]} by {moment(min(ends)[0])}" if ends else ""
+        counts = ((len(waiting), due), (excused, "excepted"), (others, "without a fix or below high"))
+        return ", ".join(f"{count} {what}" for count, what in counts if count)
+
+
+def _exceptions(rule: Rule, finding: Finding) -> list[Exemption]:
+    return [entry for entry in _naming(rule, finding) if spelled(entry.package, finding.purl) in ("", spelled(finding.package, finding.purl))]
+
+
+def _naming(rule: Rule, finding: Finding) -> list[Exemption]:
+    """Return the exceptions with an ID of the finding, for whichever package."""
+    names = {name.upper() for name in finding.names}
+    return [entry for entry in rule.exceptions if entry.id.upper() in names]
+
+
+def _ended(exception: Exemption, now: datetime) -> str:
+    """Return the reason why an exception does not count; empty if it does. The last day counts as a whole."""
+    if now >= exception.expires:
+        return f"the exception of {exception.owner} expired at {moment(exception.expires)}"
+    too_long = exception.expires - now > LONGEST_EXCUSE + timedelta(days=1)
+    return f"the exception of {exception.owner} lasts too long: write {now + LONGEST_EXCUSE:%Y-%m-%d} at the latest" if too_long else ""
+
+
+def _told(finding: Finding, why: str, ended: str) -> str:
+    fix = f"fixed in {finding.fixed}" if finding.fixed else "no fix"
+    details = "; ".join(filter(None, (finding.severity.lower(), why, fix, ended)))
+    return f"{finding.id} in {' '.join(filter(None, (finding.package, finding.version)))} ({details})"
+
+
+def _attached(trusted: Iterable[Fact], digest: str) -> Iterator[vex.Claim]:
+    for fact in trusted:
+        if fact.digest == digest and fact.type.startswith(vex.TYPE):
+            with suppress(InvalidInput):  # the plan lists it as not counted
+                yield from vex.read(fact.predicate, digest)
+
+
+def _recorded(facts: Facts, environment: str) -> Iterator[tuple[Finding, datetime]]:
+    """Yield what ``Comparison.fixes`` returned for the earlier promotions to an environment."""
+    gates = (gate for fact in facts.facts if fact.type == "promoted" and fact.environment == environment for gate in fact.predicate.get("gates", ()))
+    entries: Iterator[Mapping[str, str]] = (entry for gate in gates for entry in gate.get("fixes", ()))
+    for entry in entries:
+        yield Finding(entry["id"], "", entry["package"]), datetime.fromisoformat(entry["seen"])

@@ -1,0 +1,82 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Require that the last verification in the previous environment passed."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    FACTS,
+    SKEW,
+    Candidate,
+    Fact,
+    Facts,
+    Verdict,
+    allow,
+    deny,
+    exact,
+    moment,
+    names,
+    short,
+    span,
+    unknown,
+)
+
+GATE = "verified"
+
+
+@dataclass(frozen=True)
+class Verified:
+    """``upstream``: the previous environment. ``by``: trusted signers. ``max_age``: the longest time since the last success."""
+
+    upstream: str
+    by: frozenset[str]
+    max_age: timedelta | None = None
+
+
+@dataclass(frozen=True)
+class Standing:
+    """Result of all verifications. ``since``: the first success after the last failure; ``last``: the newest that counts."""
+
+    since: datetime | None
+    last: Fact | None
+
+
+def gate(part: Verified, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
+    if why := facts.why_unknown(FACTS, candidate.digest):
+        return unknown(GATE, f"the statements on {short(candidate.digest)}", why)
+    return judge(part, standing(part, candidate.digest, facts, now), candidate.digest, now)
+
+
+def standing(part: Verified, digest: str, facts: Facts, now: datetime) -> Standing:
+    """Combine the verifications of a digest. Another success keeps ``since``, and a failure resets it. A failure by any trusted key counts, and takes
+    precedence over a success in the same second.
+    """
+    since: datetime | None = None
+    last: Fact | None = None
+    for fact in sorted(facts.of("verified", digest, {part.upstream}), key=lambda fact: (fact.time, not passed(fact))):
+        if not passed(fact):
+            since, last = None, fact
+        elif fact.by in part.by and fact.time <= now + SKEW:
+            since, last = since or fact.time, fact
+    return Standing(since, last)
+
+
+def passed(fact: Fact) -> bool:
+    return fact.predicate.get("passed") is True
+
+
+def judge(part: Verified, found: Standing, digest: str, now: datetime, name: str = GATE) -> Verdict:
+    if found.last is None:
+        return deny(name, "not_verified", f"{short(digest)} has not been verified in {part.upstream} by {names(part.by)}")
+    when = f"in {part.upstream} at {moment(found.last.time)} by {found.last.by}"
+    if found.since is None:
+        evidence = found.last.predicate.get("evidence")
+        return deny(
+            name, "verification_failed", f"the last verification {when} failed{f' ({evidence})' if evidence else ''}; earlier successes no longer count"
+        )
+    if part.max_age is not None and now - found.last.time > part.max_age:
+        return deny(name, "too_old", f"last verified {when}, {span(now - found.last.time)} ago; the limit is {exact(part.max_age)}")
+    return allow(name, f"verified {when}")

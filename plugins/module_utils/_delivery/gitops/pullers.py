@@ -1,0 +1,136 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Let Flux or Argo CD apply the tree as a release would: Jobs end before pods of the new version start, and data is never deleted.
+
+Both read annotations of the objects, and objects of their own that name the repository. Those of Flux are in ``flux.py``.
+
+- https://fluxcd.io/flux/components/kustomize/kustomizations/
+- https://argo-cd.readthedocs.io/en/stable/user-guide/sync-waves/ and sync-options/
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.options import is_on
+
+FIRST = (
+    "AuthorizationPolicy",
+    "ConfigMap",
+    "ExternalSecret",
+    "Job",
+    "LimitRange",
+    "Namespace",
+    "NetworkPolicy",
+    "PeerAuthentication",
+    "ResourceQuota",
+    "Role",
+    "RoleBinding",
+    "SecretStore",
+    "Service",
+    "ServiceAccount",
+)
+THEN = ("Canary", "CronJob", "Deployment", "HTTPRoute", "HorizontalPodAutoscaler", "MetricTemplate", "PersistentVolumeClaim", "PodDisruptionBudget", "Route")
+"""Kinds that wait until all Jobs have ended. Claims are among them, because many volumes are only created when a pod asks for them."""
+
+# Flux deletes what left the tree before the new pods are ready. The old ones still need their configuration if they move to another node.
+_KEPT_KINDS = DATA_KINDS | {"ConfigMap"}
+KEPT_BY_FLUX = {"kustomize.toolkit.fluxcd.io/prune": "disabled"}
+_OF_FLAGGER = [
+    {"group": group, "kind": kind, "managedFieldsManagers": ["flagger"]} for group, kind in (("", "Service"), ("gateway.networking.k8s.io", "HTTPRoute"))
+]
+"""Flagger keeps Flux away from the objects that it takes over, but not Argo CD."""
+_WITHOUT = {
+    "rollout.strategy": "it replaces the pods by rolling, and nothing judges the new version or takes it away",
+    "smoke": "users get a new version untested",
+    "migrate.plan": "nothing checks that a migration leaves the old version working",
+}
+
+
+@dataclass(frozen=True)
+class Puller:
+    """The controller that pulls the tree. ``folder``: that of the environment in the repository; ``source``: Flux's GitRepository."""
+
+    controller: str
+    environment: str
+    folder: str
+    target: str
+    namespace: str = ""
+    repository: str = ""
+    revision: str = "HEAD"
+    source: str = "flux-system"
+    project: str = "default"
+    rollouts: str = ""
+    install: bool = False
+    login_files: Mapping[str, str] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, tree: Mapping[str, Any], environment: str, folder: str, target: str) -> Puller:
+        """Read the option ``tree``."""
+        given = {each.name: tree[each.name] for each in fields(cls) if tree.get(each.name)}
+        given |= {"repository": credentials.without_login(given.get("repository", "")), "install": is_on(tree.get("install"))}
+        return cls(**{"controller": "", **given}, environment=environment, folder=folder, target=target)
+
+    @property
+    def flux_namespace(self) -> str:
+        return self.namespace or "flux-system"
+
+    @property
+    def has_own_source(self) -> bool:
+        """Whether the tree has a GitRepository of its own. It never takes the name of the one from which Flux installs itself."""
+        return self.install and bool(self.repository)
+
+    def annotate(self, manifests: Sequence[Object]) -> list[Object]:
+        """Return the manifests with the annotations that the controller needs."""
+        needed = {"flux": _for_flux, "argocd": _for_argocd}.get(self.controller)
+        return [_with(manifest, needed(manifest["kind"])) for manifest in manifests] if needed else list(manifests)
+
+    def lost_guards(self, services: Mapping[str, Mapping[str, Any]]) -> list[str]:
+        """Return a warning for each guard of a release that files can't carry. ``services``: as in the result of ``score_info``."""
+        lost = [
+            f"service {name}: a cluster that pulls its state ignores {guard}, so {_WITHOUT[guard.partition(':')[0]]} (docs/gitops.md)"
+            for name, service in services.items()
+            for guard in service["guards"]
+        ]
+        unordered = [name for name, service in services.items() if service["migrates"] and not self.controller]
+        return lost + [f"service {name}: without a controller, new pods do not wait for the migration; name flux or argocd as controller" for name in unordered]
+
+
+def _with(manifest: Object, annotations: Mapping[str, str]) -> Object:
+    metadata = manifest["metadata"]
+    return {**manifest, "metadata": {**metadata, "annotations": {**(metadata.get("annotations") or {}), **annotations}}} if annotations else manifest
+
+
+def _for_flux(kind: str) -> dict[str, str]:
+    return KEPT_BY_FLUX if kind in _KEPT_KINDS else {}
+
+
+def _for_argocd(kind: str) -> dict[str, str]:
+    kept = {"argocd.argoproj.io/sync-options": "Prune=false,Delete=false"} if kind in DATA_KINDS else {}
+    return kept | ({"argocd.argoproj.io/sync-wave": "1"} if kind in THEN else {})
+
+
+def argocd(puller: Puller) -> list[dict[str, Any]]:
+    """Return the objects of argocd.yaml."""
+    if not puller.repository:
+        raise InvalidInput("Argo CD needs the address of the repository: add -e repository=<URL>, or set slipway_tree.repository in the inventory")
+    respect = ["RespectIgnoreDifferences=true"] if puller.rollouts else []
+    return [
+        {
+            "apiVersion": "argoproj.io/v1alpha1",
+            "kind": "Application",
+            "metadata": {"name": f"slipway-{puller.environment}", "namespace": puller.namespace or "argocd"},
+            "spec": {
+                "project": puller.project,
+                "source": {"repoURL": puller.repository, "targetRevision": puller.revision, "path": puller.folder},
+                "destination": {"server": "https://kubernetes.default.svc", "namespace": puller.target},
+                "syncPolicy": {"automated": {"prune": True, "selfHeal": True}, "syncOptions": ["ServerSideApply=true", "PruneLast=true", *respect]},
+                **({"ignoreDifferences": _OF_FLAGGER} if puller.rollouts else {}),
+            },
+        }
+    ]

@@ -1,0 +1,194 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Collect the facts about a service for the gates, from registries, ledgers and clusters. Unreadable facts are unknown, never absent."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions import tags as tag_names
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import Scheme
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, RELEASES, SIGNATURES, TAGS, Candidate, Facts, Release, Stay
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import environments, statements, stays
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.stays import Notice
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import attached, cosign
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.cosign import Signature
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
+
+_PARALLEL = 8
+UNREADABLE = "unreadable"
+
+
+@dataclass(frozen=True)
+class Place:
+    """A repository with the service's image, or the one that will receive it."""
+
+    registry: Registry
+    repository: str
+
+
+@dataclass(frozen=True)
+class Gathered:
+    """``ignored``: the reasons why some statements and signatures do not count."""
+
+    facts: Facts
+    ignored: tuple[str, ...]
+
+
+def gather(
+    candidate: Candidate, places: Sequence[Place], looked: Sequence[Environment], trust: Trust, policy: Policy, needed: Callable[[Facts], Collection[str]]
+) -> Gathered:
+    """Collect all facts. ``places``: source and destination of the candidate. ``needed``: returns further digests whose statements are needed.
+
+    Deployments and promotions count only if their signer is trusted to record them in that environment (``Policy.recorders``).
+    """
+    tags, unknown = _tags(candidate, places, policy.versions.scheme)
+    first = _read(candidate.digest, places, trust, candidate.upstream)
+    digests = [digest for digest in needed(Facts(facts=first.facts, tags=tags, unknown=unknown)) if digest != candidate.digest]
+    with ThreadPoolExecutor(_PARALLEL) as pool:
+        read = [first, *pool.map(lambda digest: _read(digest, places, trust, candidate.upstream), digests)]
+    said = [fact for one in read for fact in one.facts]
+    foreign = [fact for fact in said if fact.type in (*environments.RUNS, stays.CLAIM) and fact.by not in policy.recorders(fact.environment)]
+    facts = [fact for fact in said if fact not in foreign]
+    recorded = [fact for environment in looked for fact in environments.of_service(environment.records, candidate.service)]
+    # The ledger has the same records, with more reliable times.
+    facts = [fact for fact in facts if fact.predicate not in [one.predicate for one in recorded if one.digest == fact.digest]] + recorded
+    for one in read:
+        unknown |= one.unknown
+    releases: dict[str, Release] = {}
+    for environment in looked:
+        if environment.unknown:
+            unknown[f"{RELEASES}:{environment.name}"] = environment.unknown
+        elif release := environments.release_of(environment, candidate.service, facts):
+            releases[environment.name] = release
+    if compared := _compared(candidate, policy, releases, digests):
+        running = _read(compared, places, trust)
+        facts += [fact for fact in running.facts if fact.type in findings.TYPES and fact.digest == compared]
+        unknown |= running.unknown
+    signatures, why = _signatures(candidate.digest, places, trust)
+    unknown |= {f"{SIGNATURES}:{candidate.digest}": why} if why else {}
+    ignored = [f"{fact.reference}: {fact.by} may not state {fact.type!r} for {fact.environment}" for fact in foreign]
+    ignored += [text for one in read for text in one.ignored] + [f"{one.reference}: {one.problem}" for one in signatures if one.problem]
+    ordered = tuple(sorted(facts, key=lambda fact: (fact.time, fact.reference)))
+    upstream = next((each for each in looked if each.name == candidate.upstream), None)
+    told = zip((candidate.digest, *digests), read, strict=True) if upstream else ()
+    found = {digest: stay for digest, one in told if upstream and (stay := _stay(digest, one.notices, ordered, upstream, candidate.service))}
+    return Gathered(Facts(ordered, signatures, releases, tags, unknown, stays=found), tuple(dict.fromkeys(ignored)))
+
+
+def _stay(digest: str, notices: Sequence[Notice], facts: Sequence[Fact], upstream: Environment, service: str) -> Stay | None:
+    """Return the last stay of a digest. A successor or the cluster ends it, too, because a run may not have reached the registry."""
+    there = [fact for fact in facts if fact.environment == upstream.name]
+    stay = stays.last(stays.in_order((fact for fact in there if (fact.type, fact.digest) == (stays.CLAIM, digest)), notices))
+    if upstream.wanted is not None and stay.since is None:
+        return None
+    if upstream.wanted is not None and upstream.wanted.get(service) == digest:
+        return stay
+    ends = [fact.time for fact in there if fact.type in environments.RUNS and fact.digest != digest and fact.time > stay.seen]
+    if ends:
+        return replace(stay, until=min(*ends, stay.until or ends[0]), gone=True)
+    return replace(stay, until=stay.seen) if upstream.wanted is not None and stay.until is None else stay
+
+
+def _compared(candidate: Candidate, policy: Policy, releases: Mapping[str, Release], read: Collection[str]) -> str:
+    """Return the running digest if a gate needs its scans, and they were not read yet."""
+    running = releases.get(candidate.environment)
+    wanted = policy.attestations and not candidate.rollback and any(required.compares for required in policy.attestations.required)
+    return running.digest if wanted and running and running.digest not in (candidate.digest, *read) else ""
+
+
+@dataclass(frozen=True)
+class _Read:
+    facts: tuple[Fact, ...]
+    unknown: Mapping[str, str]
+    ignored: tuple[str, ...]
+    notices: tuple[Notice, ...] = ()
+
+
+def _read(digest: str, places: Sequence[Place], trust: Trust, upstream: str = "") -> _Read:
+    """Read the statements on a digest in all places, and the notices of ``upstream``. If one can't be fetched, all are unknown: it could be a rejection."""
+    facts: dict[tuple[object, ...], Fact] = {}
+    ignored: list[str] = []
+    notices: list[Notice] = []
+    for place in places:
+        try:
+            found = attached.read(place.registry, place.repository, Digest.parse(digest), trust).statements
+            said = statements.facts(found)
+            notices += stays.notices(place.registry, place.repository, digest, upstream) if upstream else ()
+        except NotFound:
+            continue
+        except SlipwayError as error:
+            return _Read((), {f"{FACTS}:{digest}": error.message}, ())
+        lost = next((one for one in found if one.code == UNREADABLE), None)
+        if lost:
+            return _Read((), {f"{FACTS}:{digest}": f"{lost.reference}: {lost.problem}"}, ())
+        # The same statement in two repositories is one fact.
+        facts |= {(fact.type, fact.digest, fact.reference.partition("@")[2]): fact for fact in reversed(said)}
+        ignored += statements.problems(found)
+    return _Read(tuple(facts.values()), {}, tuple(ignored), tuple(notices))
+
+
+def _signatures(digest: str, places: Sequence[Place], trust: Trust) -> tuple[tuple[Signature, ...], str]:
+    """Return the signatures at the source. A promotion copies them all, and fails rather than leave one behind."""
+    try:
+        found = cosign.verify(places[0].registry, places[0].repository, Digest.parse(digest), trust)
+    except SlipwayError as error:
+        return (), error.message
+    lost = next((one for one in found if one.code == UNREADABLE and not any(not other.problem for other in found)), None)
+    return found, f"{lost.reference}: {lost.problem}" if lost else ""
+
+
+def _tags(candidate: Candidate, places: Sequence[Place], scheme: Scheme) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the digests of the tags that matter for the candidate's version. The destination takes precedence over the source."""
+    found: dict[str, str] = {}
+    for place in places:
+        try:
+            names = place.registry.tags(place.repository)
+        except NotFound:
+            names = []
+        except SlipwayError as error:
+            return {}, {TAGS: error.message}
+        # Request the version by its name, too: a pull-through cache lists only tags that were pulled through it.
+        rivals = {name for name in (candidate.version, *names) if name and _matters(name, candidate.version, scheme)}
+        try:
+            with ThreadPoolExecutor(_PARALLEL) as pool:
+                found |= dict(zip(rivals, pool.map(lambda name, at=place: _resolve(at, name), rivals), strict=True))
+        except SlipwayError as error:
+            return {}, {TAGS: error.message}
+    return {name: digest for name, digest in found.items() if digest}, {}
+
+
+def _matters(name: str, version: str, scheme: Scheme) -> bool:
+    """Return whether a tag matters. The rules compare digests only within one X.Y.Z: its candidates, and the release in any spelling."""
+    if name == version:
+        return True
+    known = {tag.text: tag.version.core for tag in tag_names.versions({name: "", version: ""}, scheme) if tag.version}
+    return name in known and known[name] == known.get(version)
+
+
+def _resolve(place: Place, tag: str) -> str:
+    manifest = place.registry.find(place.repository, tag)
+    return str(manifest.digest) if manifest else ""
+
+
+def version_of(tags: Collection[str], scheme: Scheme) -> str:
+    """Return the tag that is the version. Releases come before candidates, and candidates before commits."""
+    kinds: dict[str, list[str]] = {"release": [], "rc": [], "commit": []}
+    for tag in tags:
+        try:
+            kinds[tag_names.read(tag, scheme).kind].append(tag)
+        except InvalidInput:
+            continue  # a tag that may move, such as 1.4
+    named = next((found for found in kinds.values() if found), [])
+    if len(named) > 1:
+        raise InvalidInput(f"{', '.join(named)} are {len(named)} versions of one image: keep one of them, and otherwise only tags that may move")
+    return named[0] if named else ""

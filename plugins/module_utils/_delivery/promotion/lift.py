@@ -1,0 +1,80 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lift the rejections of an image, with a signed statement that names each of them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Fact, Facts, names, short
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import say
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.images import named
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import fingerprint, pem
+
+
+def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: Signer, connect: Connect, now: datetime, check_mode: bool = False) -> say.Result:
+    """Lift the rejections that apply to the environment; with ``everywhere``, those of all environments. Raise ``InvalidInput`` if the key can lift none.
+
+    The statement goes to each repository that has one of them, because some readers see only one.
+    """
+    given = named(image, "the image")
+    digest = str(connect(given.registry).manifest(given.repository, str(given.digest or given.tag)).digest)
+    part = asked.rules.rejected if asked.rules else rejected.Rejected()
+    part = part if asked.trust else replace(part, lifters=frozenset())
+    _check_key(asked, signer)
+    applies = None if everywhere else {"", asked.environment, asked.rules.upstream_name if asked.rules else ""}
+    wanted: list[say.Wanted] = []
+    lifted: dict[str, Fact] = {}
+    stay: dict[str, Fact] = {}
+    ever_rejected = False
+    for place in _places(given, Digest.parse(digest), asked):
+        judged = rejected.judged(part, _read(asked, place, connect), digest, applies)
+        standing, ever_rejected = [each for each, lift in judged if lift is None], ever_rejected or bool(judged)
+        # Without a policy's keys, a name proves nothing.
+        signed = _read(asked if asked.trust else replace(asked, trust=Trust({signer.name: signer.public_key})), place, connect) if standing else Facts()
+        own = {rejected.name_of(each): each for each in standing if each in signed.facts and rejected.may_lift(part, signer.name, each)}
+        lifted, stay = lifted | own, stay | {rejected.name_of(each): each for each in standing if rejected.name_of(each) not in own}
+        if own:
+            wanted.append(say.Wanted("lifted", str(place), {"reason": reason, "rejections": sorted(own), "key": pem(signer.public_key)}))
+    rest = [f"{rejected.told(each)}; only the key of {names({each.by, *part.lifters})} can lift that" for each in stay.values()]
+    rest += [f"on the policy's reject list, by {each.by}: {each.reason}; remove it from gates.rejected" for each in part.entries if each.digest == digest]
+    if not wanted and rest:
+        raise InvalidInput(f"{signer.name} can lift no rejection of {short(digest)}. It is {'. It is '.join(rest)}")
+    if not ever_rejected:
+        where = "any environment" if everywhere else f"{asked.environment}; for the rejections of other environments, add -e everywhere=true"
+        raise InvalidInput(f"there is nothing to lift: {short(digest)} is not rejected in {where}")
+    done = say.say(wanted, signer, connect, now, check_mode)
+    return replace(
+        done, lifted=[f"{short(digest)} was {rejected.told(each)}" for each in lifted.values()], warnings=[f"{short(digest)} stays {text}" for text in rest]
+    )
+
+
+def _check_key(asked: Rejections, signer: Signer) -> None:
+    known = asked.trust.keys.get(signer.name) if asked.trust else signer.public_key
+    if known is None or fingerprint(known) != signer.key_id:
+        why = "has no key of that name" if known is None else "has another key under that name"
+        raise InvalidInput(
+            f"a statement by {signer.name} ({signer.key_id}) would not count, because the policy of {asked.environment} {why}: "
+            "sign with the key that signed the rejection, or with one in bypass.from"
+        )
+
+
+def _places(image: Reference, digest: Digest, asked: Rejections) -> list[Reference]:
+    """Return the image, and its copies in the registries of the environment and at the source of its promotions."""
+    name = image.repository.rpartition("/")[2]
+    copies = (Reference.parse(f"{registry}/{name}") for registry in (*asked.registries, asked.source) if registry)
+    return list(dict.fromkeys(replace(each, tag=None).with_digest(digest) for each in (image, *copies)))
+
+
+def _read(asked: Rejections, place: Reference, connect: Connect) -> Facts:
+    try:
+        return Facts(asked.read(place, ("rejected", "lifted"), connect))
+    except NotFound:
+        return Facts()

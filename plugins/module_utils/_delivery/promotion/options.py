@@ -1,0 +1,356 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options of the promotion modules as Ansible's argument specs, and their conversion to requests."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import same_person
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
+    environments,
+    plan,
+    prepare,
+    running,
+    say,
+    settings,
+    statements,
+    status,
+    waiting,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import record as recording
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.share import Shared
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import SIGNER, signer
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents
+
+_KEYS: dict[str, Any] = {"keys": {"type": "dict", "default": {}, "no_log": False}, "policy": {"type": "path"}}
+_SOURCE: dict[str, Any] = {"name": {"type": "str", "required": True}, "ledger": {"type": "path"}, "kubeconfig": {"type": "path"}, "namespace": {"type": "str"}}
+_SERVICE: dict[str, Any] = {
+    "name": {"type": "str", "required": True},
+    "source": {"type": "str", "required": True},
+    "destination": {"type": "str", "required": True},
+    "tags": {"type": "list", "elements": "str", "required": True},
+    "rollback": {"type": "bool", "default": False},
+}
+_STATEMENT: dict[str, Any] = {
+    "type": {"type": "str", "required": True, "choices": [name for name in statements.FIELDS if name not in (*statements.RECORDS, "slept")]},
+    "images": {"type": "list", "elements": "str", "required": True},
+    "fields": {"type": "dict", "required": True},
+    "once": {"type": "bool", "default": False},
+}
+_NIGHT: dict[str, Any] = {
+    "images": {"type": "list", "elements": "str", "required": True},
+    "environment": {"type": "str", "required": True},
+    "since": {"type": "str", "required": True},
+    "until": {"type": "str"},
+}
+_APPROVE: dict[str, Any] = {
+    "plan": {"type": "path", "required": True},
+    "environment": {"type": "str", "required": True},
+    "hours": {"type": "int", "default": 24},
+    "hash": {"type": "str", "default": ""},
+    "details": {"type": "bool", "default": False},
+}
+_LIFT: dict[str, Any] = {
+    "image": {"type": "str", "required": True},
+    "reason": {"type": "str", "required": True},
+    "everywhere": {"type": "bool", "default": False},
+    "rejections": {"type": "dict", "required": True},
+}
+_PROVISIONS: dict[str, Any] = {"settings": {"type": "dict", "required": True}, "services": {"type": "raw", "required": True}}
+_STORE: dict[str, Any] = {"store": documents.OPTION, "store_optional": {"type": "bool", "default": False}}
+PROMOTION_SETTINGS: dict[str, Any] = {"settings": {"type": "dict", "required": True}, "author": {"type": "str", "required": True}, "store": documents.OPTION}
+PROMOTION_WAITING: dict[str, Any] = {
+    "namespace": {"type": "str", "required": True},
+    "directory": {"type": "path", "required": True},
+    "keep": {"type": "path"},
+    "done": {"type": "path"},
+    "policy": {"type": "path"},
+    "withdraw": {"type": "str", "default": ""},
+    "rejected": {"type": "list", "elements": "str", "default": []},
+    "version": {"type": "str", "default": ""},
+    "service": {"type": "str", "default": ""},
+    **_STORE,
+}
+PROMOTION_PLAN: dict[str, Any] = {
+    "environment": {"type": "str", "required": True},
+    "policy": {"type": "path", "required": True},
+    "services": {"type": "list", "elements": "dict", "default": [], "options": _SERVICE},
+    "requester": {"type": "str", "default": ""},
+    "environments": {"type": "list", "elements": "dict", "required": True, "options": _SOURCE},
+    "manifests": {"type": "raw", "default": ""},
+    "sent": {"type": "list", "elements": "dict"},
+    "descriptions": {"type": "dict"},
+    "way_back": {"type": "dict"},
+    "moving_tags": {"type": "list", "elements": "str", "default": []},
+    "plan": {"type": "path"},
+    "begun": {"type": "path"},
+    "rolling_out": {"type": "bool", "default": False},
+    "provisions": {"type": "dict", "options": _PROVISIONS},
+    "commit": {"type": "str", "default": ""},
+    "resume": {"type": "bool", "default": False},
+    **_STORE,
+    "save": {"type": "path"},
+    "show": {"type": "bool", "default": True},
+    "details": {"type": "bool", "default": False},
+    "signer": {**SIGNER, "required": False},
+    **access.OPTIONS,
+}
+PROMOTION_STATEMENT: dict[str, Any] = {
+    "statements": {"type": "list", "elements": "dict", "default": [], "options": _STATEMENT},
+    "approve": {"type": "dict", "options": _APPROVE},
+    "releases": {"type": "dict", "default": {}},
+    "lift": {"type": "dict", "options": _LIFT},
+    "nights": {"type": "list", "elements": "dict", "default": [], "options": _NIGHT},
+    "signer": SIGNER,
+    **access.OPTIONS,
+}
+PROMOTION_RECORD: dict[str, Any] = {
+    "plan": {"type": "path", "required": True},
+    "ledger": {"type": "path", "required": True},
+    "kubeconfig": {"type": "path"},
+    "namespace": {"type": "str"},
+    "releases": {"type": "dict"},
+    "signer": SIGNER,
+    "store": documents.OPTION,
+    **access.OPTIONS,
+    **_KEYS,
+}
+PROMOTION_LEDGER: dict[str, Any] = {
+    "environment": {"type": "str", "required": True},
+    "ledger": {"type": "path", "required": True},
+    "repositories": {"type": "list", "elements": "str", "default": []},
+    "environments": {"type": "list", "elements": "dict", "default": [], "options": _SOURCE},
+    "optional": {"type": "bool", "default": False},
+    "upstream_repositories": {"type": "list", "elements": "str", "default": []},
+    "store": documents.OPTION,
+    **access.OPTIONS,
+    **_KEYS,
+}
+PROMOTION_VERIFY: dict[str, Any] = {
+    "environment": {"type": "str", "required": True},
+    "ledger": {"type": "path", "required": True},
+    "registry": {"type": "bool", "default": False},
+    **access.OPTIONS,
+    **_KEYS,
+}
+PROMOTION_IMAGES: dict[str, Any] = {
+    "environment": {"type": "str", "required": True},
+    "ledger": {"type": "path", "required": True},
+    "services": {"type": "list", "elements": "str", "default": []},
+    "built": {"type": "dict", "default": {}},
+    "released": {"type": "dict", "default": {}},
+    **_KEYS,
+}
+BACKUP_RECORD: dict[str, Any] = {
+    "outcome": {"type": "dict", "required": True},
+    "path": {"type": "path"},
+    "store": documents.OPTION,
+    "signer": {**SIGNER, "required": False},
+}
+PROMOTION_STATUS: dict[str, Any] = {
+    "environments": {
+        "type": "list",
+        "elements": "dict",
+        "required": True,
+        "options": {
+            **_SOURCE,
+            "plans": {"type": "list", "elements": "path", "default": []},
+            "pulls": {"type": "bool", "default": False},
+            "committed": {"type": "dict", "default": {}},
+            "rollouts": {"type": "list", "elements": "dict", "default": []},
+            "problem": {"type": "str", "default": ""},
+        },
+    },
+    "store": documents.OPTION,
+    **_KEYS,
+}
+
+
+def trust(params: Mapping[str, Any], environment: str) -> Trust:
+    """Return the keys that are trusted to record in an environment: those of the policy, and those in ``keys``."""
+    files: dict[str, Path] = {}
+    if params["policy"]:
+        given = policy.load(Path(params["policy"]))
+        files |= {name: Path(path) for name, path in given.keys.items() if name in given.recorders(environment)}
+    for name, path in params["keys"].items():
+        if not isinstance(path, str) or not path:
+            raise InvalidInput(f"keys, {name}: write the path of a PEM file with the public key")
+        files[str(name)] = Path(path).expanduser()
+    if not files:
+        raise InvalidInput("no trusted signer is given: set policy, or keys (name: path of a public key)")
+    return Trust.from_files(files)
+
+
+def trust_if_any(params: Mapping[str, Any], environment: str) -> Trust:
+    """Return ``trust``, or only ``keys`` if the policy does not exist. Without ``keys`` no records are trusted then."""
+    if not missing_policy(params):
+        return trust(params, environment)
+    return trust({**params, "policy": None}, environment) if params["keys"] else Trust({})
+
+
+def lacks_keys(params: Mapping[str, Any]) -> bool:
+    """Tell whether the policy is right but for keys that can't be read, as before the first promotion. Those who only look then trust no record."""
+    try:
+        trust_if_any(params, "")
+    except InvalidInput as error:
+        problems = error.facts.get("problems") or ()
+        return bool(problems) and all(str(each["path"]).startswith("keys.") for each in problems)
+    return False
+
+
+def policy_mistake(params: Mapping[str, Any]) -> str:
+    """Return the mistakes of a policy, unless it only ``lacks_keys``. Those who only look go on, and trust no record."""
+    try:
+        if params["policy"] and not missing_policy(params):
+            policy.load(Path(params["policy"]))
+    except InvalidInput as error:
+        return "" if lacks_keys(params) else error.message
+    return ""
+
+
+def missing_policy(params: Mapping[str, Any]) -> str:
+    """Return the path of the policy if it is set but does not exist; otherwise ""."""
+    return str(params["policy"]) if params["policy"] and not Path(params["policy"]).exists() else ""
+
+
+def plan_request(params: Mapping[str, Any], carry: prepare.Carry, entries: Sequence[waiting.Entry] = ()) -> prepare.Request:
+    """Create the request of ``promotion_plan``. A saved plan provides the values that the options leave out."""
+    saved = plan.read(Path(params["plan"])) if params["plan"] else None
+    services = tuple(prepare.Service(**{**value, "tags": tuple(value["tags"])}) for value in params["services"]) or _planned(saved)
+    requester = params["requester"] or (saved.plan.requester if saved else "")
+    if not requester:
+        raise InvalidInput("requester is empty: set it to the person who requests the promotion, whose own approval does not count")
+    sources = tuple(Source.from_params(value, params["environment"]) for value in params["environments"])
+    records = signer(params["signer"]) if params["signer"] else None
+    begun = plan.read(Path(params["begun"])) if params["begun"] and Path(params["begun"]).exists() else None
+    policy_file, manifests = Path(params["policy"]), params["manifests"]
+    request = prepare.Request(params["environment"], policy_file, services, requester, sources, manifests, saved, begun, carry, records, params["rolling_out"])
+    request = replace(request, sent=params.get("sent"), descriptions=params.get("descriptions"), way_back=params.get("way_back") or None)
+    tags = [tag for one in services for tag in one.tags]
+    kept = waiting.find(entries, {one.name: one.source for one in services}, tags, any(one.rollback for one in services))
+    return replace(
+        request, provisions=_provisions(params), kept=kept, commit=params["commit"], resume=params["resume"], store=lambda: documents.Store.of(params["store"])
+    )
+
+
+def _provisions(params: Mapping[str, Any]) -> plan.Provisions | None:
+    given = params["provisions"]
+    if not given:
+        return None
+    change = settings.pending(documents.Store.of(params["store"]), given["settings"])
+    return plan.Provisions("\n".join(change), str(Digest.of(canonical(given["settings"]))), str(Digest.of(canonical(given["services"]))))
+
+
+def ended(params: Mapping[str, Any]) -> Callable[[plan.Plan], bool]:
+    """Return the test for the plans that ``promotion_waiting`` removes."""
+    done = (plan.read(Path(params["done"])).plan, policy.load(Path(params["policy"])).versions.scheme) if params["done"] else None
+
+    def has_ended(planned: plan.Plan) -> bool:
+        rejected = any(change.digest in params["rejected"] for change in planned.changes)
+        return rejected or waiting.is_of(planned, params["withdraw"], params["service"]) or bool(done and waiting.is_overtaken(planned, *done))
+
+    return has_ended
+
+
+def wanted(params: Mapping[str, Any], now: datetime) -> tuple[say.Wanted, ...]:
+    """Return the statements of ``promotion_statement``."""
+    releases = (params.get("releases") or {}).values()
+    signed = {("verified", one["image"]): {name: one[name] for name in ("description", "versions")} for one in releases if one["description"]}
+    asked = [(one, image) for one in params["statements"] for image in one["images"]]
+    found = [say.Wanted(one["type"], image, one["fields"] | signed.get((one["type"], image), {}), bool(one.get("once"))) for one, image in asked]
+    for night in params.get("nights", ()):
+        fields = {name: night[name] for name in statements.FIELDS["slept"] if night[name]}
+        found += [say.Wanted("slept", image, fields) for image in night["images"]]
+    if params["approve"]:
+        approve = params["approve"]
+        planned = plan.read(Path(approve["plan"])).plan
+        if approve["hash"] not in ("", planned.hash):
+            raise InvalidInput(f"the plan is now {planned.hash}, not {approve['hash']}: read it again before you approve it")
+        found += approvals(planned, approve["environment"], approve["hours"], params["signer"]["name"], now)
+    if not found:
+        raise InvalidInput("there is no statement to sign: set statements, each with at least one image, or approve")
+    return tuple(found)
+
+
+def approvals(planned: plan.Plan, environment: str, hours: int, by: str, now: datetime) -> list[say.Wanted]:
+    """Return an approval of a plan for each of its digests, to be attached at the digest's source."""
+    if planned.environment != environment:
+        raise InvalidInput(f"the plan is for {planned.environment!r}, but the approval is for {environment!r}: choose the matching inventory or plan")
+    if not planned.is_built:
+        raise InvalidInput("this promotion still waits for its build, so it has no plan to approve yet")
+    if hours <= 0:
+        raise InvalidInput(f"hours is {hours}: an approval must last at least one hour")
+    if same_person(by, planned.requester):
+        raise InvalidInput(f"{planned.requester} requested this promotion, so an approval by {by} would not count: somebody else has to approve it")
+    try:
+        expires = timestamps.text(now + timedelta(hours=hours))
+    except OverflowError:
+        raise InvalidInput(f"hours is {hours}: the approval would expire after the year 9999") from None
+    fields = {"environment": environment, "plan": planned.hash, "expires": expires}
+    return [say.Wanted("approved", f"{prepare.bare(change.source)}@{change.digest}", fields) for change in planned.changes]
+
+
+def record_request(params: Mapping[str, Any], check_mode: bool) -> recording.Request:
+    """Create the request of ``promotion_record``. With a cluster, the record includes the digests in its pod templates."""
+    saved, containers = plan.read(Path(params["plan"])), {}
+    if params["kubeconfig"]:
+        if not params["namespace"]:
+            raise InvalidInput("kubeconfig also needs namespace, the namespace of the release")
+        containers = running.templates(Path(params["kubeconfig"]), params["namespace"])
+    request = recording.Request(saved, Path(params["ledger"]), trust(params, saved.plan.environment), signer(params["signer"]), containers, check_mode)
+    return replace(request, releases=params.get("releases"))
+
+
+def shared(params: Mapping[str, Any], environment: str, repositories: Sequence[str], connect: access.Connect) -> Shared:
+    """Return the ledger that the options ``ledger`` and ``store`` name. Without a trusted key, nothing was promoted, and no registry is asked."""
+    trusted = Trust({}) if params.get("optional") and lacks_keys(params) else trust_if_any(params, environment)
+    return Shared(environment, Path(params["ledger"]), trusted, repositories if trusted.keys else (), lambda: documents.Store.of(params["store"]), connect)
+
+
+def other_ledgers(params: Mapping[str, Any], connect: access.Connect) -> list[Shared]:
+    """Return the ledgers in the option ``environments``."""
+    repositories = [*params["upstream_repositories"], *params["repositories"]]
+    namespace = (params["store"] or {}).get("namespace", documents.NAMESPACE)
+    named = [one for one in params["environments"] if one["ledger"] and one["name"] != params["environment"]]
+    stores = [{"kubeconfig": one["kubeconfig"], "namespace": namespace, "environment": one["name"]} for one in named]
+    return [shared({**params, "ledger": one["ledger"], "store": store}, one["name"], repositories, connect) for one, store in zip(named, stores, strict=True)]
+
+
+def sources(params: Mapping[str, Any]) -> tuple[tuple[Source, ...], dict[str, list[Path]]]:
+    """Return the environments of ``promotion_status``, and the saved plans of each."""
+    for value in params["environments"]:
+        if value["kubeconfig"] and not value["namespace"]:
+            raise InvalidInput(f"environments, {value['name']}: kubeconfig also needs namespace, the namespace of the release")
+    plans = {value["name"]: [path for path in _plans(value) if path.exists()] for value in params["environments"]}
+    return tuple(environments.Source.from_params(value, params["environments"][0]["name"]) for value in params["environments"]), plans
+
+
+def told(params: Mapping[str, Any]) -> dict[str, status.Told]:
+    """Return what the options of ``promotion_status`` say about each environment besides its sources."""
+    namespace = (params["store"] or {}).get("namespace", documents.NAMESPACE)
+    return {value["name"]: status.Told(value["pulls"], value["rollouts"], value["problem"], namespace, value["committed"]) for value in params["environments"]}
+
+
+def _plans(environment: Mapping[str, Any]) -> list[Path]:
+    """Return the places of saved plans. ``promote.yml`` keeps its last one beside the ledger. A single "" means none."""
+    beside = [Path(environment["ledger"]).with_name("plan.json")] if environment["ledger"] else []
+    return [Path(name) for name in environment["plans"] if name] if environment["plans"] else beside
+
+
+def _planned(saved: Saved | None) -> tuple[prepare.Service, ...]:
+    changes = saved.plan.changes if saved else ()
+    return tuple(prepare.Service(one.service, one.source, one.destination, tuple(one.tags), one.rollback) for one in changes)

@@ -1,0 +1,395 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Make the plan of a promotion and evaluate it: the changes, the state of the destination, and the verdict of every gate."""
+
+from __future__ import annotations
+
+import difflib
+import json
+import re
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, wrong_at
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import Forecast, digests_needed, evaluate, forecast, outcome
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import DRILLS, Candidate, Facts, Outcome, Verdict, deny, moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, load
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, drills, environments, sent, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather, version_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Provisions, Saved, State, document, verify
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.record import check_signer
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+
+Carry = Callable[[Sequence[Change]], Sequence[Mapping[str, Any]]]
+_COMMIT = re.compile(r"[0-9a-f]{7,64}")
+_LONGEST_NAME = 256
+_WAIT_FOR_BUILD = timedelta(days=7)
+_EARLIER = "an earlier release of Slipway made the plan, with values that the cluster chose in its hash: it needs a new plan and new approvals"
+
+
+@dataclass(frozen=True)
+class Service:
+    """A requested promotion: ``source`` by tag or digest, the ``destination`` (registry/repository), and the tags there."""
+
+    name: str
+    source: str
+    destination: str
+    tags: tuple[str, ...]
+    rollback: bool = False
+
+
+@dataclass(frozen=True)
+class Request:
+    """``carry``: previews the registry's work (``image_promote`` in check mode). ``saved``: the plan that must still apply. ``signer``: the record's signer.
+
+    ``begun``: the plan of an earlier run. If it matches this request and still applies, it is continued, so that its approvals count.
+    ``rolling_out``: the rollout of the requested release has begun, so ``manifests`` is only the rest of their change.
+    ``kept``: the environment's entry of an earlier request for the same. It counts instead of ``begun``, and its requester stays.
+    ``commit``: a pipeline asks, so a denial that another job or a person can still end is a "not yet". ``resume``: the kept plan must still apply.
+    ``sent``: the manifests of the last release and of this one. With them, ``manifests`` is the diff of a dry run, and no part of a new plan.
+    ``descriptions``: by service, the ``description`` that the caller releases, and the ``digest`` for which it chose that; None if it does not tell.
+    ``store``: returns the environment's documents, which have its drills; None without a cluster.
+    """
+
+    environment: str
+    policy: Path
+    services: tuple[Service, ...]
+    requester: str
+    sources: tuple[Source, ...]
+    manifests: Any = ""
+    saved: Saved | None = None
+    begun: Saved | None = None
+    carry: Carry | None = None
+    signer: Signer | None = None
+    rolling_out: bool = False
+    provisions: Provisions | None = None
+    kept: waiting.Entry | None = None
+    commit: str = ""
+    resume: bool = False
+    store: Callable[[], Store | None] = lambda: None
+    sent: Sequence[Mapping[str, Any]] | None = None
+    descriptions: Mapping[str, Mapping[str, str]] | None = None
+    way_back: Mapping[str, Any] | None = None
+
+
+@dataclass(frozen=True)
+class Prepared:
+    """The current plan. ``changed_since``: why the saved plan no longer applies. ``recorded``: the plan was already carried out.
+
+    ``stands``: the destination already has this state, recorded and not rejected since, so there is nothing to do and no gate to pass.
+    ``images``: the images to copy. ``references`` and ``releases`` (with the version): the images to release, by service. ``changed``: the plan was saved
+    to a file. ``built``: every source exists. ``replaces``: why this plan takes the place of the one that waited, whose approvals no longer count.
+    ``waits``: only time, people or other jobs keep the promotion from going on. ``denials``: the other reasons.
+    ``lines``: the plan for people, with all details but the manifests.
+    """
+
+    plan: dict[str, Any]
+    hash: str
+    outcome: Outcome
+    next_time: str
+    forecast: str
+    changed_since: tuple[str, ...]
+    recorded: bool
+    ignored: tuple[str, ...]
+    images: tuple[dict[str, Any], ...]
+    references: dict[str, str]
+    releases: dict[str, dict[str, str]]
+    stands: bool = False
+    built: bool = True
+    changed: bool = False
+    findings: list[dict[str, Any]] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    replaces: tuple[str, ...] = ()
+    waits: bool = False
+    denials: tuple[str, ...] = ()
+    lines: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class _Judged:
+    """Verdicts and approvals of a service."""
+
+    service: str
+    verdicts: tuple[Verdict, ...]
+    forecast: Forecast
+    approvals: tuple[dict[str, Any], ...]
+    ignored: tuple[str, ...]
+
+
+def prepare(request: Request, connect: Connect, now: datetime) -> Prepared:
+    """Read everything, make the plan and evaluate it, without writing. Invalid input is rejected before a registry is contacted."""
+    policy = load(request.policy)
+    return replace(_prepare(request, policy, connect, now), warnings=list(policy.warnings))
+
+
+def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) -> Prepared:
+    _check(request, policy)
+    trust = Trust.from_files(policy.keys)
+    if request.signer:
+        check_signer(request.signer, trust.only(policy.recorders(request.environment)), request.environment)
+    looked = {source.name: environments.look(source, trust.only(policy.recorders(source.name))) for source in _sources(request, policy)}
+    here = looked[request.environment]
+    recorded = {str(one.statement.predicate.get("plan")) for one in here.records.records}
+    request = _continued(request, recorded)
+    if request.saved and request.saved.plan.hash in recorded:
+        return _recorded(request.saved)
+    today = _plan(request, policy, here, connect)
+    if not today.is_built:
+        return _unbuilt(request, today, now)
+    held = request.saved or request.begun
+    differs = _differences(request, held.plan, today, here) if held else ()
+    since = differs if request.saved else ()
+    plan = held.plan if held and not differs else today  # the approvals are for its hash
+    drilled = _drilled(request, plan, here, trust) if policy.restored else Facts()
+    judged = [_judge(request, change, plan, policy, list(looked.values()), drilled, trust, connect, now) for change in plan.changes]
+    effects = request.carry(plan.changes) if request.carry else ()
+    verdicts = [*((one.service, verdict) for one in judged for verdict in one.verdicts), *_refused(plan, since, effects)]
+    if request.commit:
+        verdicts = [(service, _awaited(verdict)) for service, verdict in verdicts]
+    rejected = any(verdict.gate == "rejected" and verdict.outcome == "deny" for _, verdict in verdicts)
+    stands = not request.saved and not rejected and not _text(request.manifests) and _stands(today, here)
+    if stands and request.begun and request.begun.plan.hash in recorded and _images(request.begun.plan) == _images(today):
+        return _recorded(request.begun)
+    worst = outcome([verdict for _, verdict in verdicts])
+    told = [_verdict(service, verdict) for service, verdict in verdicts]
+    saved = Saved(plan, timestamps.text(now), worst, told, [approval for one in judged for approval in one.approvals], effects, request.commit)
+    next_time, said = _forecast(judged, worst)
+    ignored = tuple(text for one in judged for text in one.ignored)
+    made = Prepared(document(saved), plan.hash, worst, next_time, said, since, False, ignored, _images(plan), _references(plan), _releases(plan), stands)
+    waited = request.kept is not None and held is request.kept.saved and held.plan.is_built and held.plan.hash not in recorded
+    return replace(made, replaces=differs if waited and not since else ())
+
+
+def _continued(request: Request, recorded: Collection[str]) -> Request:
+    """Return the request with the plan and the requester of the kept entry."""
+    kept = request.kept.saved if request.kept else None
+    if kept is None or request.saved or (request.commit and kept.commit and request.commit != kept.commit):
+        return request
+    saved = kept if request.resume and kept.plan.is_built else None
+    return replace(request, begun=kept, saved=saved, requester=request.requester if kept.plan.hash in recorded else kept.plan.requester)
+
+
+def _differences(request: Request, held: Plan, today: Plan, here: Environment) -> tuple[str, ...]:
+    begun = request.kept is not None and request.kept.begun is not None and request.kept.saved.plan == held
+    heads = ["", *(one.hash for one in here.records.records)]
+    later = here.records.records[heads.index(held.state.ledger) :] if held.state.ledger in heads else ()
+    beside = begun and bool(later) and not {one.service for one in later} & {change.service for change in held.changes}
+    if held.sent or not today.sent:
+        return tuple(verify(held, today, request.rolling_out, begun, beside))
+    # A plan of an earlier release keeps its approvals wherever that release would have carried it out.
+    then = replace(today, manifests=_text(request.manifests), sent=None)
+    found, others = (verify(held, each, request.rolling_out, begun, beside) for each in (then, replace(then, manifests=held.manifests)))
+    return (*others, _EARLIER) if set(found) - set(others) else tuple(found)
+
+
+def _awaited(verdict: Verdict) -> Verdict:
+    return replace(verdict, outcome="defer") if verdict.outcome == "deny" and verdict.code in waiting.AWAITED else verdict
+
+
+def _unbuilt(request: Request, plan: Plan, now: datetime) -> Prepared:
+    """Wait for missing sources. No gate can be asked without their digests."""
+    kept = request.kept.saved if request.kept and not request.kept.saved.plan.is_built else None
+    created = timestamps.parse(kept.created) if kept else now
+    late = now - created > _WAIT_FOR_BUILD
+    found: Outcome = "deny" if late else "defer"
+    code, more = ("never_built", f"; the promotion has waited since {moment(created)}, and ends") if late else ("not_built", "")
+    told = [_verdict(one.service, Verdict("build", found, code, _not_built(one.source, plan.upstream) + more)) for one in plan.changes if not one.digest]
+    saved = Saved(plan, timestamps.text(created), found, told, commit=request.commit)
+    return Prepared(document(saved), plan.hash, found, "", "" if late else "try again after the build", (), False, (), (), {}, {}, built=False)
+
+
+def _not_built(source: str, upstream: str) -> str:
+    return f"{source} does not exist: {upstream or 'the environment before this one, such as dev,'} has not built or received it yet"
+
+
+def _plan(request: Request, policy: Policy, here: Environment, connect: Connect) -> Plan:
+    changes = tuple(_change(service, policy, connect, bool(request.commit) and not request.saved) for service in request.services)
+    changes = tuple(_described(change, (request.descriptions or {}).get(change.service)) for change in changes)
+    state = _state(here, changes)
+    manifests, digest = (_text(request.manifests), None) if request.sent is None else sent.identify(request.sent)
+    return Plan(
+        request.environment, policy.upstream_name, request.requester, policy.digest, changes, state, manifests, request.provisions, digest, request.way_back
+    )
+
+
+def _described(change: Change, chosen: Mapping[str, str] | None) -> Change:
+    if chosen and chosen["digest"] != change.digest:
+        raise Conflict(f"{change.source} has moved to another image during this run, and nothing was changed: run the same command again")
+    return replace(change, description=chosen["description"]) if chosen else change
+
+
+def _refused(plan: Plan, since: Sequence[str], effects: Sequence[Mapping[str, Any]]) -> list[tuple[str, Verdict]]:
+    """Return verdicts that come from no gate: changes since the plan, and refusals of the registry, such as a tag that may not move. They are known before
+    anything is changed, not half-way.
+    """
+    changed = [(change.service, deny("plan", "changed", f"changed since it was planned: {text}")) for text in since for change in plan.changes[:1]]
+    return changed + [(str(one["service"]), deny("registry", str(one["reason"]), str(one["msg"]))) for one in effects if one["state"] == "failed"]
+
+
+def _check(request: Request, policy: Policy) -> None:
+    if policy.environment != request.environment:
+        raise InvalidInput(f"{request.policy} is the policy of {policy.environment!r}, but the promotion is to {request.environment!r}")
+    if len(request.requester) > _LONGEST_NAME or printable(request.requester) != request.requester or not request.requester.strip():
+        raise InvalidInput(f"requester is {request.requester[:_LONGEST_NAME]!r}: write a name of 1 to {_LONGEST_NAME} visible characters")
+    if request.commit and not _COMMIT.fullmatch(request.commit):
+        raise InvalidInput(f"commit is {request.commit!r}: write 7 to 64 of 0-9 and a-f, as `git rev-parse HEAD` prints them")
+    if not request.services:
+        raise InvalidInput("services is empty: list at least one service to promote")
+    for name in {service.name for service in request.services}:
+        if sum(service.name == name for service in request.services) > 1:
+            raise InvalidInput(f"{name} is listed twice: a plan promotes each service once")
+    here = next((source for source in request.sources if source.name == request.environment), None)
+    if here is None or here.ledger is None:
+        raise InvalidInput(f"environments has no ledger for {request.environment}: set ledger to its path, even if the file does not exist yet")
+    for source in request.sources:
+        if source.kubeconfig and not source.namespace:
+            raise InvalidInput(f"environments, {source.name}: kubeconfig also needs namespace, the namespace of the release")
+    for service in request.services:
+        with wrong_at(f"services, {service.name}, source {service.source!r}"):
+            Reference.parse(service.source)
+        with wrong_at(f"services, {service.name}, destination {service.destination!r}"):
+            place = Reference.parse(service.destination)
+        if place.tag or place.digest:
+            raise InvalidInput(f"{service.name}: write the destination as registry/repository, and its tags in tags: {service.destination}")
+        for tag in service.tags:
+            check_tag(tag)
+        if not version_of(service.tags, policy.versions.scheme):
+            raise InvalidInput(f"{service.name}: none of its tags ({', '.join(service.tags) or 'there are none'}) is a version: add one, such as v1.4.0")
+
+
+def _sources(request: Request, policy: Policy) -> list[Source]:
+    """Return the sources, and add the previous environment, which is known by statements if it has no other source."""
+    named = {source.name for source in request.sources}
+    return [*request.sources, *([Source(policy.upstream_name)] if policy.upstream_name and policy.upstream_name not in named else [])]
+
+
+def _change(service: Service, policy: Policy, connect: Connect, waits: bool) -> Change:
+    source, place = Reference.parse(service.source), Reference.parse(service.destination)
+    target = str(source.digest or source.tag or "")
+    if not target:
+        raise InvalidInput(f"{service.name}: {service.source} names a repository, not an image: add :<tag> or @<digest>")
+    try:
+        digest = str(connect(source.registry).manifest(source.repository, target).digest)
+    except NotFound as error:
+        if service.rollback:
+            raise
+        if not waits:
+            raise NotFound(f"{_not_built(service.source, policy.upstream_name)} ({error.message})", **error.facts) from None
+        digest = ""
+    there = {tag: connect(place.registry).find(place.repository, tag) for tag in dict.fromkeys(service.tags)}
+    tags = {tag: str(found.digest) if found else "" for tag, found in there.items()}
+    return Change(service.name, service.source, digest, service.destination, version_of(service.tags, policy.versions.scheme), tags, service.rollback)
+
+
+def _state(here: Environment, changes: Sequence[Change]) -> State:
+    wanted = here.wanted or {}
+    return State(here.records.head, here.revision, {change.service: wanted[change.service] for change in changes if wanted.get(change.service)})
+
+
+def _stands(plan: Plan, here: Environment) -> bool:
+    # If the cluster pulls its state, the moving tags follow only when it runs the version.
+    tagged = all({*([one.tags[one.version]] if here.wanted is None else one.tags.values())} == {one.digest} for one in plan.changes)
+    last = {one.service: one.statement.predicate["after"] for one in here.records.records}
+    recorded = {service: after.get("planned") or after.get("description") for service, after in last.items()}
+    redescribed = any(one.description and recorded.get(one.service) not in (None, one.description) for one in plan.changes)
+    pending = plan.manifests or redescribed or (plan.provisions and plan.provisions.change)
+    return tagged and not pending and all(environments.stands(here, one.service, one.version, one.digest) for one in plan.changes)
+
+
+def _drilled(request: Request, plan: Plan, here: Environment, trust: Trust) -> Facts:
+    """Return the facts of the gate ``restored``. The state in the plan counts, so that a first promotion can go on after its own release has begun."""
+    if not here.unknown and not (plan.state.ledger if here.wanted is None else plan.state.revision):
+        return Facts(empty=True)
+    try:
+        store = request.store()
+        return Facts(drills=drills.read(store, trust)) if store else Facts(unknown={DRILLS: "its cluster keeps them, and this run has no kubeconfig for it"})
+    except SlipwayError as error:
+        return Facts(unknown={DRILLS: error.message})
+
+
+def _judge(
+    request: Request, change: Change, plan: Plan, policy: Policy, looked: Sequence[Environment], drilled: Facts, trust: Trust, connect: Connect, now: datetime
+) -> _Judged:
+    source, place = Reference.parse(change.source), Reference.parse(change.destination)
+    about = (change.service, place.repository, change.digest, plan.environment, plan.upstream, change.version)
+    candidate = Candidate(*about, plan.requester, plan.hash, change.rollback, f"{bare(change.source)}@{change.digest}")
+    places = list(dict.fromkeys((one.registry, one.repository) for one in (source, place)))
+
+    def needed(facts: Facts) -> tuple[str, ...]:
+        return digests_needed(policy, change.version, change.digest, facts.tags)
+
+    found = gather(candidate, [Place(connect(host), name) for host, name in places], looked, trust, policy, needed)
+    approvals = tuple(
+        {"service": change.service, "by": fact.by, "time": timestamps.text(fact.time), "expires": fact.predicate.get("expires"), "reference": fact.reference}
+        for fact in sorted(found.facts.of("approved", change.digest, {plan.environment}), key=lambda fact: (fact.time, fact.by))
+        if fact.predicate.get("plan") == plan.hash
+    )
+    facts = replace(found.facts, drills=drilled.drills, empty=drilled.empty, unknown={**found.facts.unknown, **drilled.unknown})
+    if request.descriptions is not None and not change.rollback:
+        facts = described.about(policy, facts, change.digest, change.description)
+    return _Judged(change.service, evaluate(policy, candidate, facts, now), forecast(policy, candidate, facts, now), approvals, found.ignored)
+
+
+def _forecast(judged: Sequence[_Judged], worst: Outcome) -> tuple[str, str]:
+    """Return when the last service may be promoted; empty if waiting alone does not open every gate."""
+    if worst != "defer":
+        return "", ""
+    never = [f"{one.service}: {one.forecast.reason}" for one in judged if one.forecast.time is None]
+    times = [one.forecast.time for one in judged if one.forecast.time is not None]
+    if never:
+        return "", f"waiting does not open every gate: {'; '.join(never)}"
+    return timestamps.text(max(times)), f"try again at {moment(max(times))}"
+
+
+def _recorded(saved: Saved) -> Prepared:
+    return Prepared(document(saved), saved.plan.hash, "allow", "", "", (), True, (), _images(saved.plan), _references(saved.plan), _releases(saved.plan))
+
+
+def _verdict(service: str, verdict: Verdict) -> dict[str, Any]:
+    next_time = timestamps.text(verdict.next_time) if verdict.next_time else ""
+    told = {"service": service, "gate": verdict.gate, "outcome": verdict.outcome, "code": verdict.code, "reason": verdict.reason, "next_time": next_time}
+    return {**told, "fixes": list(verdict.fixes)} if verdict.fixes else told
+
+
+def _images(plan: Plan) -> tuple[dict[str, Any], ...]:
+    """Return the input of ``image_promote``: the evaluated digest, not the tag, which may have moved."""
+    return tuple({"source": f"{bare(one.source)}@{one.digest}", "destination": one.destination, "tags": list(one.tags)} for one in plan.changes)
+
+
+def _references(plan: Plan) -> dict[str, str]:
+    return {change.service: f"{change.destination}@{change.digest}" for change in plan.changes}
+
+
+def _releases(plan: Plan) -> dict[str, dict[str, str]]:
+    """Return the input of the role ``release``. It includes the version as a tag for display."""
+    return {change.service: {"reference": f"{change.destination}@{change.digest}", "tag": change.version} for change in plan.changes}
+
+
+def bare(source: str) -> str:
+    """Return a reference without its tag and digest."""
+    return str(replace(Reference.parse(source), tag=None, digest=None))
+
+
+def _text(manifests: Any) -> str:
+    """Return the change of the manifests as one text. The diff of a task (``before`` and ``after``, or a list of them) becomes lines with + and -."""
+    if isinstance(manifests, str):
+        return manifests
+    entries = manifests if isinstance(manifests, list) else [manifests]
+    if not all(isinstance(one, dict) and {"before", "after"} <= one.keys() for one in entries):
+        return canonical(manifests).decode()
+    lines: list[str] = []
+    for one in entries:
+        sides = [side if isinstance(side, str) else json.dumps(side, indent=1, sort_keys=True) for side in (one["before"], one["after"])]
+        before, after = (str(one.get(f"{side}_header", side)) for side in ("before", "after"))
+        lines += difflib.unified_diff(sides[0].splitlines(), sides[1].splitlines(), before, after, lineterm="")
+    return "\n".join(lines)

@@ -1,0 +1,99 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Say what a promotion waits for, until when, and which command opens each gate. Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import table as _table
+from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals, same_person
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import bare
+
+_VERIFY = ("not_verified", "too_old", "verification_failed", "end_unknown")
+
+
+@dataclass(frozen=True)
+class Run:
+    """``kept``: the environment keeps the plan. ``file``: otherwise, where it is saved. ``ambiguous``: another plan waits under the same version."""
+
+    started: Started
+    approvals: Approvals | None = None
+    kept: bool = True
+    file: str = ""
+    check_mode: bool = False
+    ambiguous: bool = False
+
+
+def waits(saved: Saved) -> bool:
+    """Tell whether only time, people or other jobs keep a promotion from going on."""
+    return saved.outcome != "allow" and not denials(saved)
+
+
+def denials(saved: Saved) -> list[Mapping[str, Any]]:
+    """Return the verdicts that waiting does not change."""
+    return [one for one in saved.verdicts if one["outcome"] == "deny" and one["code"] not in waiting.AWAITED]
+
+
+def lines(saved: Saved, next_time: str, forecast: str, run: Run) -> list[str]:
+    """Return the end of a plan that is not allowed. ``next_time`` and ``forecast``: as in ``Prepared``."""
+    closed = [one for one in saved.verdicts if one["outcome"] != "allow"]
+    commands: dict[str, str] = {}
+    for verdict in denials(saved) or closed:  # nobody can approve a plan that is denied
+        for command in _commands(saved, verdict, run):
+            commands.setdefault(command, verdict["gate"])
+    table = [f"  {line}" for line in _table.lines((), [(gate, command) for command, gate in commands.items()])]
+    if not waits(saved):
+        return [f"Denied by: {_gates(denials(saved))}.", *table]
+    times = [timestamps.parse(text) for text in (next_time, *(one["next_time"] for one in closed)) if text]
+    until = f", until {moment(max(times))}{'' if next_time else ' at the earliest'}" if times else ""
+    # Each gate may open in time, but not all at once: an approval can expire before a window opens.
+    never = [f"  {forecast}"] if forecast and not next_time and all(one["next_time"] for one in closed) else []
+    again = "repeat this command" + (" without --check" if run.check_mode else "")
+    return [f"The promotion waits for: {_gates(closed)}{until}. Nothing was released. {_place(saved, run)}", *never, *table, f"Then {again}."]
+
+
+def _gates(verdicts: list[Mapping[str, Any]]) -> str:
+    return ", ".join(dict.fromkeys(one["gate"] for one in verdicts))
+
+
+def _place(saved: Saved, run: Run) -> str:
+    if run.kept:
+        return f"{saved.plan.environment} keeps the plan."
+    return f"The plan is in {run.file}." if run.file else "With --check, the plan is not kept: run without it before anybody approves."
+
+
+def _commands(saved: Saved, verdict: Mapping[str, Any], run: Run) -> Iterator[str]:
+    plan, gate, code = saved.plan, verdict["gate"], verdict["code"]
+    before = run.started.of(plan.upstream) if plan.upstream else run.started
+    if (gate, code) == ("approvals", "quorum"):
+        yield from _approvals(saved, run)
+    elif gate in ("verified", "soak") and code in _VERIFY:
+        yield before.command("verify", rollout=False)
+    elif gate == "attestations" and "slipway.platform.scan" in verdict["reason"] and code in ("missing", "too_old"):
+        images = [f"{bare(one.source)}@{one.digest}" for one in plan.changes]
+        yield before.command("scan", image=images) if " -e image=" in verdict["reason"] else before.command("scan", services_only=True)
+    elif gate == "restored" and code in waiting.AWAITED:
+        yield run.started.command("drill")
+    elif code in ("skipped", "not_running", "not_built", "replaced") and plan.upstream:  # only that environment knows how the image gets there
+        yield before.command("status")
+
+
+def _approvals(saved: Saved, run: Run) -> Iterator[str]:
+    """Yield a command for each missing approval, with the first people who can give it."""
+    if run.approvals is None:
+        return
+    plan, now, valid = saved.plan, timestamps.parse(saved.created), run.approvals.valid
+    counted = {(one["service"], one["by"]) for one in saved.approvals if now < min(timestamps.parse(one["expires"]), timestamps.parse(one["time"]) + valid)}
+    people = sorted(person for person in run.approvals.people if not same_person(person, plan.requester))
+    missing = [person for person in people if not all((one.service, person) in counted for one in plan.changes)]
+    which = {"version": plan.changes[0].version, "service": plan.changes[0].service if run.ambiguous else ""}
+    for person in missing[: max(run.approvals.quorum - len(people) + len(missing), 0)]:
+        yield run.started.command("approve", **({"plan": run.file} if run.file and not run.kept else which), signer=person)

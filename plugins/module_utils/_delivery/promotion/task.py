@@ -1,0 +1,189 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the modules for promotions and their records."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from dataclasses import replace
+from functools import cache, partial
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Registries, access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
+    audit,
+    carry,
+    drills,
+    images,
+    lift,
+    options,
+    plan,
+    prepare,
+    record,
+    report,
+    say,
+    settings,
+    share,
+    status,
+    steps,
+    waiting,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+
+
+def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> prepare.Prepared:
+    """Run ``promotion_plan``. The plan is saved in check mode, too, because saving it is the purpose of the module."""
+    namespace = next((one["namespace"] for one in params["environments"] if one["name"] == params["environment"]), "")
+    kept, entries, _ = _kept(params, namespace or "", check_mode)
+    reached = access(params)
+    request = options.plan_request(params, carry.look(reached, params["moving_tags"]), entries)
+    with Registries(reached) as connect:
+        prepared = prepare.prepare(request, connect, utc_now())
+        saved = plan.parse(prepared.plan, "the plan")
+        commits = report.commits(saved.plan, connect) if params["show"] else {}
+    if request.resume and (request.kept is None or request.kept.stopped):
+        progress("this promotion does not wait any more, so there is nothing to resume")
+        return replace(prepared, stands=True)
+    prepared = replace(prepared, findings=attention(report.findings(prepared.plan)), waits=steps.waits(saved) and not prepared.stands)
+    prepared = replace(prepared, denials=tuple(f"{one['service']}: {one['gate']}: {one['reason']}" for one in steps.denials(saved)))
+    if params["show"]:
+        # The dry run of a rollout that has begun only undoes its steps.
+        shown = partial(report.lines, prepared, saved, commits, () if request.rolling_out else request.manifests)
+        ambiguous = any(one is not request.kept and waiting.is_of(one.saved.plan, saved.plan.changes[0].version, "") for one in entries)
+        run = steps.Run(started, policy.load(request.policy).approvals, bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
+        end = [] if prepared.stands or prepared.outcome == "allow" else steps.lines(saved, prepared.next_time, prepared.forecast, run)
+        prepared = replace(prepared, lines=(*shown(whole=True), *end))
+        # Ansible shows the differences of a dry run itself.
+        manifests = [] if report.is_dry_run(request.manifests) else report.difference(saved.plan)
+        for line in (*manifests, *prepared.lines) if params["details"] else (*shown(), *end):
+            progress(line)
+    return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
+
+
+def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progress) -> waiting.Result:
+    kept, entries, unknown = _kept(params, params["namespace"], check_mode)
+    if unknown:
+        progress(f"the waiting promotions are unknown, and only this machine keeps a plan: {unknown}")
+    if params["withdraw"] and not any(waiting.is_of(one.saved.plan, params["withdraw"], params["service"]) for one in entries):
+        progress(f"no promotion of {params['withdraw']} waits in the environment")
+    changed, removed = False, []
+    if kept and (params["keep"] or params["done"] or params["withdraw"] or params["rejected"]):
+        changed = bool(params["keep"]) and kept.keep(plan.read(Path(params["keep"])))
+        removed = kept.remove(options.ended(params))
+        entries = kept.read()
+    own_name = waiting.name_of(plan.read(Path(params["done"])).plan) if params["done"] else ""
+    for name in (name for name in removed if name != own_name):
+        progress(f"the promotion of {name} does not wait any more")
+    plans = [one.saved for one in entries if params["version"] or not one.stopped]
+    files = waiting.cache(plans, Path(params["directory"], "plans"))
+    own = Path(params["directory"], "plan.json")
+    # The environment lacks this machine's last plan if it has no cluster, or if an earlier release saved the plan.
+    if own.exists() and (not kept or plan.read(own).commit is None) and plan.read(own).plan not in [saved.plan for saved in plans]:
+        plans, files = [*plans, plan.read(own)], [*files, str(own)]
+    if params["version"]:
+        files = [files[waiting.choose([saved.plan for saved in plans], params["version"], params["service"])]]
+    return waiting.Result(waiting.listed([one.saved for one in entries if not one.stopped]), files, removed, changed or bool(removed), unknown)
+
+
+def _kept(params: dict[str, Any], namespace: str, check_mode: bool) -> tuple[waiting.Waiting | None, list[waiting.Entry], str]:
+    """Return the environment's plans, their entries, and the error if they may be out of reach and are."""
+    try:
+        store = Store.of(params["store"])
+        kept = waiting.Waiting(store, namespace, check_mode) if store else None
+        return kept, kept.read() if kept else [], ""
+    except SlipwayError as error:
+        if not params["store_optional"]:
+            raise
+        return None, [], error.message
+
+
+def promotion_settings(params: dict[str, Any], check_mode: bool, progress: Progress) -> settings.Result:
+    return settings.record(Store.of(params["store"]), params["settings"], params["author"], utc_now(), check_mode)
+
+
+def promotion_record(params: dict[str, Any], check_mode: bool, progress: Progress) -> record.Result:
+    request = options.record_request(params, check_mode)
+    with Registries(access(params)) as connect:
+        planned = request.saved.plan
+        shared = options.shared(params, planned.environment, [one.destination for one in planned.changes], connect) if params["store"] else None
+        return record.record(request, connect, utc_now(), shared)
+
+
+def promotion_ledger(params: dict[str, Any], check_mode: bool, progress: Progress) -> share.Result:
+    if params["optional"] and options.policy_mistake(params):  # the task that shows the records names the mistake
+        return share.Result("", 0, [], False, status.UNJUDGED)
+    with ExitStack() as stack:
+        # Open the registries only when needed: on a first run, the files with their login and CA do not exist yet.
+        registries = cache(lambda: stack.enter_context(Registries(access(params))))
+
+        def connect(host: str) -> Registry:
+            return registries()(host)
+
+        own = options.shared(params, params["environment"], params["repositories"], connect)
+        return share.update(own, options.other_ledgers(params, connect), check_mode, params["optional"])
+
+
+def promotion_images(params: dict[str, Any], check_mode: bool, progress: Progress) -> images.Found:
+    trusted = options.trust_if_any(params, params["environment"])
+    return images.find(images.Request(params["environment"], Path(params["ledger"]), trusted, params["services"], params["built"], params["released"]))
+
+
+def promotion_statement(params: dict[str, Any], check_mode: bool, progress: Progress) -> say.Result:
+    now = utc_now()
+    if given := params.get("lift"):
+        if params["statements"] or params["approve"] or params["nights"]:
+            raise InvalidInput("lift can't be combined with statements, approve or nights: give it a task of its own")
+        asked, key = Rejections.of(given["rejections"]), signer(params["signer"])
+        with Registries(access(params)) as connect:
+            return lift.lift(given["image"], given["reason"], given["everywhere"], asked, key, connect, now, check_mode)
+    wanted, key = options.wanted(params, now), signer(params["signer"])
+    with Registries(access(params)) as connect:
+        if params["approve"]:
+            saved = plan.read(Path(params["approve"]["plan"]))
+            for line in report.planned(saved, report.commits(saved.plan, connect), params["approve"]["details"]):
+                progress(line)
+        return say.say(wanted, key, connect, now, check_mode)
+
+
+def promotion_status(params: dict[str, Any], check_mode: bool, progress: Progress) -> status.Result:
+    keyless, mistake = options.lacks_keys(params), options.policy_mistake(params)
+    if keyless:
+        progress(f"no record is trusted, because keys of {params['policy']} can't be read; promote.yml --check names them")
+
+    def trust(name: str) -> Trust:
+        return Trust({}) if keyless or mistake else options.trust_if_any(params, name)
+
+    found = status.status(*options.sources(params), trust, utc_now(), options.told(params), mistake)
+    result = replace(found, missing_policy=options.missing_policy(params), findings=attention(status.findings(found, utc_now())))
+    for line in status.lines(result):
+        progress(line)
+    return result
+
+
+def promotion_verify(params: dict[str, Any], check_mode: bool, progress: Progress) -> audit.Result:
+    ledger, trust = Path(params["ledger"]), options.trust(params, params["environment"])
+    if not params["registry"]:  # without the registry, its options are not needed and must not cause errors
+        return audit.verify(ledger, params["environment"], trust)
+    with Registries(access(params)) as connect:
+        return audit.verify(ledger, params["environment"], trust, connect)
+
+
+def backup_record(params: dict[str, Any], check_mode: bool, progress: Progress) -> drills.Result:
+    store = Store.of(params["store"])
+    if store is None:
+        raise InvalidInput("store names no cluster: set its kubeconfig, because the cluster keeps the drills")
+    key = partial(signer, params["signer"]) if params["signer"] else None
+    done = drills.record(store, params["outcome"], key, Path(params["path"]) if params["path"] else None, check_mode)
+    progress(f"the record of the drill is signed by {done.signer}" if done.signer else "the record of the drill has no signature, so no gate counts a pass")
+    return done

@@ -1,0 +1,83 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check before a release whether a migration would lock out the version that is running.
+
+A Job like that of the migration runs the service's own command, which prints the pending SQL and changes nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIGRATION, check_size
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import sql
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
+
+_NEEDED = ("ConfigMap", "NetworkPolicy")
+
+
+def pending(old: Sequence[Object], new: Sequence[Object], service: str) -> Object | None:
+    """Return the Job of a service's migration, unless the old version has the same one, or one with the same inputs."""
+    known = {migrations.inputs_of(m) for m in old if service_of(m) == service} - {""}
+    return next((m for m in _added(old, new, service) if m["kind"] == "Job" and migrations.inputs_of(m) not in known), None)
+
+
+def check(client: Client, request: plan.Request, old: Sequence[Object], strategy: Strategy, progress: Progress) -> None:
+    """Raise ``InvalidInput`` if the migration in ``request`` changes something that the old version may use."""
+    job = pending(old, request.manifests, strategy.service)
+    if job is None or not strategy.migration.plan:
+        return
+    progress(Passing(f"{strategy.service}: checking whether the running version survives the migration"))
+    needed = [m for m in _added(old, request.manifests, strategy.service) if m["kind"] in _NEEDED]
+    output = _output(client, request, _planning(job, strategy.migration.plan), needed, progress)
+    check_size(output, f"the output of metadata.slipway.migrate.plan of {strategy.service}", MIGRATION)
+    compatible = {name.lower() for name in strategy.migration.compatible}
+    changes = [each for each in sql.breaking(output.decode(errors="replace")) if each.name not in compatible]
+    if changes:
+        names = ", ".join(dict.fromkeys(each.name for each in changes))
+        raise InvalidInput(
+            f"the migration of {strategy.service} may lock out the running version, so nothing was released:\n"
+            + "".join(f"- {each.name} {each.text}\n" for each in changes)
+            + f"Release a version that survives this first. If the running one does, add to metadata.slipway.migrate: compatible: [{names}]"
+        )
+
+
+def _added(old: Sequence[Object], new: Sequence[Object], service: str) -> list[Object]:
+    known = {(m["kind"], m["metadata"]["name"]) for m in old}
+    return [m for m in new if service_of(m) == service and (m["kind"], m["metadata"]["name"]) not in known]
+
+
+def _planning(job: Object, command: Sequence[str]) -> Object:
+    """Return the Job with another name and command. It lacks the migration's inputs, so that neither can stand for the other."""
+    template = job["spec"]["template"]
+    if migrations.inputs_of(job):
+        template = template | {"metadata": template["metadata"] | {"annotations": {}}}
+    container = {key: value for key, value in template["spec"]["containers"][0].items() if key != "args"} | {"command": list(command)}
+    spec = job["spec"] | {"template": template | {"spec": template["spec"] | {"containers": [container]}}}
+    return job | {"metadata": job["metadata"] | {"name": "-plan-".join(job["metadata"]["name"].rsplit("-migrate-", 1))}, "spec": spec}
+
+
+def _output(client: Client, request: plan.Request, job: Object, needed: Sequence[Object], progress: Progress) -> bytes:
+    """Run the Job, and remove all that it added. They are members of the release's set, so the next release prunes those of a killed run."""
+    name, namespace = job["metadata"]["name"], request.namespace
+    kinds = {m["kind"]: BUILT_IN[*split_api_version(m["apiVersion"]), m["kind"]] for m in (job, *needed)}
+    missing = [m for m in needed if client.get(kinds[m["kind"]], namespace, m["metadata"]["name"]) is None]
+    try:
+        engine.apply(client, replace(request, manifests=(*missing, job), prune=False), progress)
+        pods = client.find(BUILT_IN["", "v1", "Pod"], namespace, f"batch.kubernetes.io/job-name={name}", "status.phase=Succeeded")
+        if not pods:
+            raise NotFound(f"the pod of Job {namespace}/{name} was removed before its output was read: run this again")
+        pod = max(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])
+        return client.output(namespace, pod["metadata"]["name"], pod["spec"]["containers"][0]["name"], MIGRATION.size + 1)
+    finally:
+        client.until = None
+        for each in (job, *missing):
+            client.delete(kinds[each["kind"]], namespace, each["metadata"]["name"])

@@ -1,0 +1,86 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Test the new version of a service: send requests to it through the gateway, and run a command in one of its pods."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Request, Smoke
+
+_ROUTED_SECONDS = 60.0
+"""Least time in which the gateway or a load balancer may learn the addresses of the new pods. Until then, nobody answers."""
+_SWITCHED_SECONDS = 15.0
+"""Time in which it learns that testers get them. Until then, the old version answers."""
+_NOBODY = (404, 502, 503, 504)
+
+
+@dataclass(frozen=True)
+class Fault:
+    """A failed test. ``blames``: the version is its cause, and not the cluster or this machine's way to it. ``late``: it may be the gateway's delay."""
+
+    text: str
+    blames: bool = True
+    late: bool = False
+
+
+def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_file: Path | None) -> Fault | None:
+    """Return the reason why the new version failed its smoke test, or None if it passed."""
+    if smoke.command:
+        pod = next((pod for pod in pods if is_ready(pod)), None)
+        if pod is None:
+            return Fault("no pod of the new version is ready", blames=False)
+        target = Target(pod["metadata"]["namespace"], pod["metadata"]["name"], pod["spec"]["containers"][0]["name"])
+        started = cluster.clock()
+        try:
+            cluster.execute(target, smoke.command, smoke.timeout)
+        except (CommandFailed, Unreachable) as error:
+            if isinstance(error, Unreachable) and cluster.clock() - started < smoke.timeout:
+                raise  # a lost connection says nothing about the version, so the next run repeats the test
+            return Fault(f"its smoke test failed: {error.message}")
+    return _fault_of_requests(cluster, smoke.requests, url, ca_file, {HEADER: NEXT}, (_SWITCHED_SECONDS, max(_ROUTED_SECONDS, smoke.timeout)))
+
+
+def answered(smoke: Smoke, url: str, ca_file: Path | None) -> tuple[int, ...]:
+    """Return the numbers of the requests that the old version answers as the new one must."""
+    site = Site(url, ca_file)
+    return tuple(number for number, request in enumerate(smoke.requests) if _wrong(site, request, {}) is None)
+
+
+def lockout(cluster: Cluster, smoke: Smoke, before: Sequence[int], url: str, ca_file: Path | None) -> Fault | None:
+    """Return the reason why the old version no longer works, although it answered the requests ``before``; None if it does."""
+    return _fault_of_requests(cluster, [smoke.requests[number] for number in before], url, ca_file, {}, (_SWITCHED_SECONDS, _SWITCHED_SECONDS))
+
+
+def _fault_of_requests(
+    cluster: Cluster, requests: Sequence[Request], url: str, ca_file: Path | None, headers: Mapping[str, str], patience: tuple[float, float]
+) -> Fault | None:
+    """Repeat the requests until all responses are right, or for this time: after wrong responses, and after none."""
+    if not requests:  # a Site takes long to load its certificates
+        return None
+    site, started = Site(url, ca_file), cluster.clock()
+    while wrong := next(filter(None, (_wrong(site, request, headers) for request in requests)), None):
+        if cluster.clock() - started >= patience[1 if wrong.late else 0]:
+            return wrong
+        cluster.sleep(1.0)
+    return None
+
+
+def _wrong(site: Site, request: Request, headers: Mapping[str, str]) -> Fault | None:
+    try:
+        status, body = site.get(request.path, headers)
+    except FAILURES as error:
+        return Fault(f"{request.path} gave no response: {error}", blames=False, late=True)
+    if status != request.status:
+        return Fault(f"{request.path} answered {status} instead of {request.status}", late=status in _NOBODY)
+    if request.contains not in body.decode(errors="replace"):
+        return Fault(f"the response to {request.path} does not contain {request.contains!r}")
+    return None

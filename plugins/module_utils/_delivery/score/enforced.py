@@ -1,0 +1,84 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which features of a route a team's own gateway can enforce (``ingress_provider: existing``). Other gateways are Slipway's, and known.
+
+A feature that is unknown counts as missing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Route
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature, listeners
+
+
+def lack(context: Context, *features: str) -> str:
+    """Return the reason why the gateway may lack one of these features, or ""."""
+    gateway = context.gateway
+    missing = [name for name in features if name not in gateway.features] if gateway and gateway.foreign else []
+    if not gateway or not missing:
+        return ""
+    if gateway.features:
+        return f"the gateway does not support {' and '.join(missing)}"
+    return f"it is unknown whether the gateway supports {' and '.join(missing)} (if it does, write that in ingress_gateway.features, and run the role ingress)"
+
+
+def section(context: Context, route: Route) -> str:
+    """Return the name of the listener for a route."""
+    assert context.gateway is not None
+    found = listeners.serving(context.gateway.listeners, route.host)
+    return found.name if found else context.gateway.section
+
+
+def check(found: Sequence[Context]) -> None:
+    """Raise ``InvalidInput`` with everything that the services ask for and the gateway can't do."""
+    routed = [context for context in found if context.routes and context.gateway and context.gateway.foreign]
+    faults = [f"{each.workload.file}: {fault}" for each in routed for fault in (*_hosts(each), *_params(each), *_login(each), *_rollout(each))]
+    if faults:
+        raise InvalidInput("\n".join(faults))
+
+
+def _hosts(context: Context) -> Iterator[str]:
+    assert context.gateway is not None
+    for route in context.routes if context.gateway.listeners else ():
+        if reason := listeners.obstacle(context.gateway.listeners, route.host, context.settings.namespace):
+            yield f"resources.{route.resource}: {reason}; then run the role ingress"
+
+
+def _params(context: Context) -> Iterator[str]:
+    assert context.gateway is not None
+    reasons = {"timeoutSeconds": lack(context, feature.TIMEOUT), "bodyLimit": "the Gateway API can't limit bodies"}
+    for route in context.routes:
+        for key in context.workload.resources[route.resource].params:
+            if reasons.get(key) and key not in context.gateway.ignore:
+                yield f"resources.{route.resource}.params.{key}: {reasons[key]}; set the limit at the gateway, and write ignore: [{key}] in ingress_gateway"
+
+
+def _login(context: Context) -> Iterator[str]:
+    """The proxy in the pod does the rest."""
+    assert context.gateway is not None
+    if context.workload.login is None:
+        return
+    if reason := lack(context, feature.CORE):
+        yield f"metadata.slipway.login: {reason}"
+    if any(each.protocol == "HTTP" for each in context.gateway.listeners):
+        yield "metadata.slipway.login: the listener takes plain HTTP, so sessions may travel unencrypted; name one for HTTPS in ingress_gateway.listener"
+
+
+def _rollout(context: Context) -> Iterator[str]:
+    wanted: Mapping[str, Any] = {**context.workload.rollout, **context.service.rollout}
+    strategy, where = wanted.get("strategy", "rolling"), "metadata.slipway.rollout"
+    if strategy == "rolling":
+        return
+    if reason := lack(context, feature.CORE):
+        yield f"{where}: {reason}; otherwise set strategy: rolling, also possible in the inventory"
+    if strategy == "canary" and wanted.get("sticky", True) and (reason := lack(context, *feature.COOKIE)):
+        yield f"{where}: a canary keeps each user with one version by a cookie, but {reason}; set sticky: false to divide request by request"
+    unread = "Slipway does not read the metrics of this gateway"
+    if strategy == "canary" and not wanted.get("queries"):
+        yield f"{where}: {unread}, so nothing could judge the canary; add queries (docs/your-own-gateway.md), or set strategy: blueGreen or rolling"
+    if wanted.get("load"):
+        yield f"{where}: load: {unread}, so nothing would count these requests; set load: 0 in the inventory, or remove it"

@@ -1,0 +1,124 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Implementation of ``score_render``: return the manifests of an environment's services as plain values."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
+    claims,
+    configuration,
+    enforced,
+    inputs,
+    login,
+    mesh,
+    migration,
+    render,
+    rollout,
+    routing,
+    stand_ins,
+    validate,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.provided import parse
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Workload
+
+
+@dataclass(frozen=True)
+class Request:
+    """The module's options as plain values. ``inputs.py`` describes their structure."""
+
+    services: Sequence[Mapping[str, Any]]
+    project_dir: str
+    environment: str
+    namespace: str
+    images: Mapping[str, Any]
+    bindings: Sequence[Mapping[str, Any]]
+    secrets: Sequence[Mapping[str, Any]]
+    gateway: Mapping[str, Any] | None
+    telemetry: Mapping[str, Any] | None
+    settings: Mapping[str, Any]
+    namespace_objects: bool
+    imported: Mapping[str, str] = field(default_factory=dict)
+    resources: Sequence[Mapping[str, Any]] | None = None
+    stand_ins: bool = False
+    released: Mapping[str, Mapping[str, Any]] | None = None
+    existing: Mapping[str, Any] | None = None
+    mesh: Mapping[str, Any] | None = None
+
+
+@dataclass(frozen=True)
+class Rendered:
+    """``services``: by name, the properties that identify a release (image, configuration, secret versions), and its URLs.
+
+    ``strategies``: how services with a rollout of their own get their new version, as options of the module ``rollout``.
+    """
+
+    definitions: list[Manifest]
+    services: dict[str, dict[str, Any]]
+    strategies: list[dict[str, Any]] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    volumes: list[dict[str, str]] = field(default_factory=list)
+
+    @property
+    def changed(self) -> bool:
+        return False
+
+
+def render_request(request: Request) -> Rendered:
+    """Read, validate and render. Raise ``InvalidInput`` if a file, an image, a binding or the gateway is invalid or missing."""
+    inputs.check_namespace(request.namespace)
+    services = inputs.services(request.services, Path(request.project_dir))
+    provided = parse(request.resources or ())
+    workloads = validate.load([service.source for service in services], provided)
+    settings = inputs.settings(request.environment, request.namespace, request.settings)
+    environment = render.Environment(
+        settings,
+        _images(request, workloads),
+        inputs.bindings(request.bindings, request.secrets),
+        inputs.gateway(request.gateway),
+        inputs.telemetry(request.telemetry),
+        inputs.imported(request.imported),
+        provided,
+        request.released,
+    )
+    found = render.contexts(workloads, services, environment)
+    if request.stand_ins:
+        found = render.contexts(workloads, services, stand_ins.complete(environment, found))
+    for context in found:
+        context.check_variables()
+    if not request.stand_ins:  # provisioning reads the gateway again
+        enforced.check(found)
+    found, warnings = claims.assign(found, claims.existing(request.existing, request.namespace, workloads))
+    definitions, meshed = render.render_all(found, settings, request.namespace_objects), mesh.Mesh.of(request.mesh)
+    definitions = mesh.enclose(definitions, request.namespace, meshed) if meshed else definitions
+    warnings += mesh.warnings((request.existing or {}).get("tree"), meshed)
+    strategies = [each for each in map(rollout.strategy, found) if each]
+    warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
+    return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))
+
+
+def _images(request: Request, workloads: Sequence[Workload]) -> dict[str, inputs.Image]:
+    """A controller that pulls a tree runs every new Job, so there the files of migrations do not count."""
+    images = inputs.images(request.images)
+    if (request.existing or {}).get("tree"):
+        return {name: replace(image, migration="") for name, image in images.items()}
+    return migration.with_notes(images, workloads)
+
+
+def _describe(context: Context) -> dict[str, Any]:
+    urls = [context.url(route) for route in context.routes]
+    return {
+        "image": context.image_of(context.workload.main),
+        "config_hash": render.config_hash(context),
+        "secret_versions": configuration.secret_versions(context),
+        "replicas": context.replicas,
+        "url": urls[0] if urls else None,
+        "urls": urls,
+        **({"origin": context.origin} if context.origin != context.name else {}),
+        **({"shared_hosts": dict(context.shared_hosts)} if context.shared_hosts else {}),
+    }

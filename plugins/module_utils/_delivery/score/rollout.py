@@ -1,0 +1,100 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Determine how the new version of a service replaces the old one, from score.yaml and the inventory. The package ``_delivery/rollout`` carries it out."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import enforced
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature
+
+ROLLING = "rolling"
+WEIGHTS, SECONDS, REQUESTS, KEEP_SECONDS, SMOKE_SECONDS = (5, 25, 50), 60, 500, 300, 60
+
+
+def strategy(context: Context) -> dict[str, Any] | None:
+    """Return the strategy of a service with all its settings, or None if Kubernetes replaces its pods one after the other, and nothing is tested."""
+    wanted = {"strategy": ROLLING, **context.workload.rollout, **context.service.rollout}
+    smoke, migration = context.workload.smoke, context.workload.migration
+    tested = bool(smoke.get("requests") or smoke.get("command"))
+    if wanted["strategy"] == ROLLING:
+        if not tested and not (migration and migration.plan):
+            return None
+        wanted = {"strategy": ROLLING}
+    elif fault := _not_side_by_side(context) or _wrong_setting(context, wanted):
+        raise InvalidInput(f"{context.workload.file}: metadata.slipway.rollout: {fault}", service=context.name)
+    if fault := _out_of_reach(context, smoke.get("requests", ())):
+        raise InvalidInput(f"{context.workload.file}: metadata.slipway.smoke.requests: {fault}", service=context.name)
+    weights = [weight for weight in wanted.get("weights", WEIGHTS) if weight < 100]  # the end of every rollout
+    return {
+        "service": context.name,
+        "strategy": wanted["strategy"],
+        "beside": wanted["strategy"] != ROLLING or (tested and not _not_side_by_side(context)),
+        "url": context.url(context.routes[0]) if context.routes else "",
+        "migration": {"plan": list(migration.plan), "compatible": list(migration.compatible)} if migration else {},
+        "weights": weights,
+        "seconds": wanted.get("seconds", SECONDS),
+        "requests": wanted.get("requests", REQUESTS),
+        "keep_seconds": wanted.get("keepSeconds", KEEP_SECONDS),
+        "warm_up": wanted.get("warmUpSeconds"),
+        "sticky": wanted.get("sticky", True),
+        "load": wanted.get("load", 0),
+        "budget": _budget(context.workload.objectives) if wanted.get("load") else {},
+        "queries": [dict(query) for query in wanted.get("queries", ())],
+        "smoke": {
+            "requests": [dict(request) for request in smoke.get("requests", ())],
+            "command": list(smoke.get("command", ())),
+            "timeout": smoke.get("timeoutSeconds", SMOKE_SECONDS),
+        },
+    }
+
+
+def _budget(objectives: Mapping[str, Any]) -> dict[str, float]:
+    """Take the budget of a load test from the objectives of the service. Where users send the requests, these only create alerts."""
+    found = {"failed": 1 - objectives["availability"] / 100} if "availability" in objectives else {}
+    if latency := objectives.get("latency"):
+        found |= {"slow": 1 - latency["quantile"], "seconds": latency["milliseconds"] / 1000}
+    return {key: round(value, 6) for key, value in found.items()}
+
+
+def _not_side_by_side(context: Context) -> str:
+    """Return the reason why two versions of the service can't run side by side, or ""."""
+    only_rolling = "set strategy: rolling, in the inventory if that holds for one environment"
+    if not context.routes:
+        return f"the gateway divides the requests, but this service has no resource of type route; add one, or {only_rolling}"
+    if context.on_openshift:
+        return f"OpenShift's router can't do this yet; {only_rolling}"
+    if reason := enforced.lack(context, feature.CORE):
+        return f"{reason}; {only_rolling}"
+    if context.exclusive:
+        return f"only one pod can use the service's volume, so two versions can't run at the same time; use class: shared, or {only_rolling}"
+    return ""
+
+
+def _out_of_reach(context: Context, requests: Sequence[Mapping[str, Any]]) -> str:
+    """Return the reason why the service can't answer these requests of its smoke test, or ""."""
+    if requests and not context.routes:
+        return "this service has no address; add a resource of type route, or test it with smoke.command"
+    if context.workload.login is not None and any(request.get("status", 200) < 300 for request in requests):
+        return "they have no session, so the login would answer instead of the service; test it with smoke.command"
+    return ""
+
+
+def _wrong_setting(context: Context, wanted: Mapping[str, Any]) -> str:
+    if context.workload.login is not None and wanted.get("load"):
+        return "load: its requests have no session, so they would measure only the login; remove it"
+    for query in wanted.get("queries", ()):
+        if query.get("min", -math.inf) > query.get("max", math.inf):
+            return f"queries: no value of {query['query']} can be at least {query['min']:g} and at most {query['max']:g}; swap min and max"
+    weights = wanted.get("weights", WEIGHTS)
+    if any(first >= second for first, second in itertools.pairwise(weights)):
+        return f"weights: {list(weights)}: each step needs more than the one before, such as [5, 25, 50]"
+    if wanted["strategy"] == "canary" and weights[0] == 100:
+        return "weights: [100]: a canary needs a step in which both versions serve; write [5, 25, 50], or strategy: blueGreen"
+    return ""

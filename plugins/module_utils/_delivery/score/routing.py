@@ -1,0 +1,96 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create the routes from the environment's gateway to a service: HTTPRoutes (Gateway API v1), or Routes for OpenShift's router."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import enforced, login, quantity
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, Route
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature
+
+_IGNORED = {
+    ("aws", "timeoutSeconds"): "an Application Load Balancer has one time limit for all routes; set ingress_backend_timeout in the inventory",
+    ("aws", "bodyLimit"): "an Application Load Balancer limits no bodies; let the service refuse large ones",
+    ("openshift", "bodyLimit"): "OpenShift's router limits no bodies; let the service refuse large ones",
+}
+"""By the provider of the gateway, the params that it can't honour."""
+
+
+def routes(context: Context) -> list[Manifest]:
+    """Create an HTTPRoute on the gateway's HTTPS listener for each ``route`` resource, or a Route. Plain HTTP is redirected."""
+    gateway = context.gateway
+    if context.routes and gateway is None:
+        raise InvalidInput(f"service {context.name} has a route, but there is no gateway; run the ingress role first (--tags ingress)", service=context.name)
+    if context.on_openshift:
+        return [_openshift(context, route) for route in context.routes]
+    return [
+        {
+            "apiVersion": "gateway.networking.k8s.io/v1",
+            "kind": "HTTPRoute",
+            "metadata": context.metadata(f"{context.name}-{route.resource}"),
+            "spec": {
+                "hostnames": [route.host],
+                "parentRefs": [{"name": gateway.name, "namespace": gateway.namespace, "sectionName": enforced.section(context, route)}],
+                "rules": [
+                    {
+                        "backendRefs": [{"name": context.name, "port": LOGIN_PORT if login.guard(context) else route.port.number}],
+                        "matches": [{"path": {"type": "PathPrefix", "value": route.path}}],
+                        **({} if enforced.lack(context, feature.TIMEOUT) else {"timeouts": {"request": f"{route.seconds}s"}}),
+                    }
+                ],
+            },
+        }
+        for route in context.routes
+        if gateway is not None
+    ]
+
+
+def limits(found: Sequence[Context]) -> list[dict[str, Any]]:
+    """Return ``ingress_routes``: the routes with limits of their own, and those below them, which must not inherit these."""
+    every = sorted((_limits(context, route) for context in found for route in context.routes), key=lambda each: (each["host"], each["path"]))
+    own = [each for each in every if each["seconds"] or each["bytes"]]
+    return [each for each in every if any(each["host"] == above["host"] and each["path"].startswith(above["path"].rstrip("/")) for above in own)]
+
+
+def warnings(context: Context) -> Iterator[str]:
+    """Name the params of routes that the environment's gateway does not honour."""
+    if (gateway := context.gateway) is None:
+        return
+    for route in context.routes:
+        where, wanted = f"{context.workload.file}: resources.{route.resource}.params", _limits(context, route)
+        for key in context.workload.resources[route.resource].params:
+            if reason := _IGNORED.get((gateway.provider, key)):
+                yield f"{where}.{key} has no effect here: {reason}"
+        known = next((each for each in gateway.limits if (each["host"], each["path"]) == (route.host, route.path)), {})
+        if gateway.provider == "local" and any(wanted[name] != known.get(name, 0) for name in ("seconds", "bytes")):
+            yield f"{where}: the gateway still has other values of timeoutSeconds or bodyLimit; after this run, run site.yml with --tags ingress"
+
+
+def _limits(context: Context, route: Route) -> dict[str, Any]:
+    """Return the limits that score.yaml names. 0 leaves one to the gateway."""
+    params = context.workload.resources[route.resource].params
+    size = int(quantity.memory_bytes(params.get("bodyLimit", "0")) or 0)
+    return {"host": route.host, "path": route.path, "seconds": int(params.get("timeoutSeconds", 0)), "bytes": size}
+
+
+def _openshift(context: Context, route: Route) -> Manifest:
+    """Create a Route. The router terminates TLS with its own certificate. ``targetPort`` is the port of the pod."""
+    timeout = {"haproxy.router.openshift.io/timeout": f"{route.seconds}s"}
+    return {
+        "apiVersion": "route.openshift.io/v1",
+        "kind": "Route",
+        "metadata": context.metadata(f"{context.name}-{route.resource}", annotations=timeout),
+        "spec": {
+            "host": route.host,
+            "path": route.path,
+            "port": {"targetPort": LOGIN_PORT if login.guard(context) else route.port.target},
+            "tls": {"insecureEdgeTerminationPolicy": "Redirect", "termination": "edge"},
+            "to": {"kind": "Service", "name": context.name, "weight": 100},
+            "wildcardPolicy": "None",
+        },
+    }

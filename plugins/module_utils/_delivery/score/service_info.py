@@ -1,0 +1,280 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Implementation of ``score_info``: return the properties and requirements of an environment's services as plain values."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
+    acceptance,
+    enforced,
+    inputs,
+    migration,
+    own_secrets,
+    pod,
+    processes,
+    render,
+    rollout,
+    routing,
+    sharing,
+    stand_ins,
+    validate,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, short_name
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.provided import Provided, name_part, parse
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN, Workload
+
+
+@dataclass(frozen=True)
+class Info:
+    """``services`` by name; ``builds`` and ``images``: inputs of the image role; ``resources`` by type: input of the roles that create them."""
+
+    services: dict[str, dict[str, Any]]
+    builds: list[dict[str, Any]]
+    resources: dict[str, list[dict[str, Any]]]
+    hosts: list[str]
+    warnings: list[str]
+    images: list[dict[str, Any]]
+    route_limits: list[dict[str, Any]]
+
+    @property
+    def changed(self) -> bool:
+        return False
+
+
+def gather(
+    items: Sequence[Mapping[str, Any]],
+    namespace: str,
+    domain: str,
+    project: Path,
+    provided: Sequence[Mapping[str, Any]] | None = None,
+    login_secret: str | None = None,
+    released: sharing.Released = None,
+    gateway: Mapping[str, Any] | None = None,
+) -> Info:
+    """Read and validate every score.yaml. Raise ``InvalidInput`` with the problems of all files.
+
+    ``provided``: the resources of the inventory. ``login_secret``: the name of the secret of the company's login; "" if the environment has none.
+    None means that the inventory is unknown: what only it can answer is left open. ``gateway``: a team's own, as ``gateway_info`` found it.
+    """
+    found, environment = read(items, namespace, domain, project, provided, released)
+    if provided is not None:
+        for context in found:
+            context.check_variables()
+            rollout.strategy(context)  # refuses one that can't work
+    if gateway:
+        enforced.check([dataclasses.replace(context, gateway=inputs.gateway(gateway)) for context in found])
+    if login_secret == "":
+        _without_login(found)
+    stand_ins.rehearse(found, environment)
+    hosts = sorted({host for context in found for host in _hosts(context)})
+    builds = [_build(context) for context in found if context.workload.build is not None]
+    warnings = [text for context in found for text in (*_about_files(context), *context.warnings, *acceptance.warnings(context), *_warnings(context.workload))]
+    warnings += [text for context in found for text in (*processes.warnings(context), *_about_extensions(context), *_unused_hosts(context))]
+    warnings += [text for context in found for text in migration.warnings(context)]
+    warnings += _unused_items(environment.provided, found)
+    return Info(
+        {context.name: _describe(context) | (_rollout(context) if provided is not None else {}) for context in found},
+        builds,
+        _resources(found, namespace, login_secret or ""),
+        hosts,
+        warnings,
+        _images(found),
+        routing.limits(found),
+    )
+
+
+def read(
+    items: Sequence[Mapping[str, Any]], namespace: str, domain: str, project: Path, provided: Sequence[Mapping[str, Any]] | None, released: sharing.Released
+) -> tuple[list[Context], render.Environment]:
+    """Return each service as its score.yaml and the inventory describe it, and the environment without images and bindings."""
+    inputs.check_namespace(namespace)
+    services = inputs.services(items, project)
+    shared = None if provided is None else parse(provided)
+    workloads = validate.load([service.source for service in services], shared)
+    environment = render.Environment(inputs.settings("", namespace, {"domain": domain}), {}, {}, provided=shared or (), released=released)
+    return render.contexts(workloads, services, environment), environment
+
+
+def _without_login(found: Sequence[Context]) -> None:
+    guarded = [context.workload for context in found if context.workload.login is not None]
+    if guarded:
+        raise InvalidInput(
+            f"{guarded[0].file}: metadata.slipway.login: this environment has no login for services; set issuer_url, client_id and services_secret of "
+            "slipway_login in the inventory (docs/login.md)"
+        )
+
+
+def _resources(found: Sequence[Context], namespace: str, login_secret: str) -> dict[str, list[dict[str, Any]]]:
+    """Return the resources that roles create, by type, in the format of their inputs."""
+    resources: dict[str, list[dict[str, Any]]] = {name: [] for name, kind in TYPES.items() if kind.binding}
+    first: dict[str, str] = {}
+    for context in found:
+        for resource in context.workload.resources.values():
+            wanted = {"service": context.name, "resource": resource.name, "namespace": namespace}
+            own, id_ = f"{context.origin}-{resource.name}", sharing.shared_id(resource)
+            if item := context.provided.get(resource.name):
+                resources["secret"] += [_existing_secret(secret, output, wanted) for output, secret in sorted(item.secrets.items())]
+            elif own_secrets.is_own(resource):
+                name = short_name(own_secrets.stored_name(context.origin, resource))
+                alias = own_secrets.alias(context.workload.metadata, resource)
+                again = {"existing": True} if any(each["name"] == name for each in resources["secret"]) else {}
+                resources["secret"].append({"name": name, "own": True, "alias": alias, **again, "deliver": wanted | {"secret": own}})
+            elif resource.type == "secret":
+                # A database is created for a service. A secret is created in the store and then delivered to a service.
+                shared = {"name": first.setdefault(id_, own), "id": id_, "deliver": wanted | {"secret": own}} if id_ else {}
+                resources["secret"].append(shared or {"name": own, "deliver": wanted})
+            elif resource.type in resources:
+                chosen = {"resource_class": resource.resource_class} if resource.resource_class in TYPES[resource.type].server_classes else {}
+                resources[resource.type].append(wanted | _origin(context) | chosen | ({"id": id_} if id_ else {}) | _extensions(resource.params))
+        if context.workload.login is not None and login_secret:
+            resources["secret"] += _secrets_of_login(login_secret, {"service": context.name, "resource": LOGIN, "namespace": namespace})
+    return resources
+
+
+def _origin(context: Context) -> dict[str, str]:
+    return {"origin": context.origin} if context.origin != context.name else {}
+
+
+def _extensions(params: Mapping[str, Any]) -> dict[str, list[str]]:
+    return {"extensions": list(params["extensions"])} if params.get("extensions") else {}
+
+
+def _secrets_of_login(client: str, wanted: Mapping[str, str]) -> list[dict[str, Any]]:
+    """Return the secrets of the proxy that guards a service: that of the login's client, and a key for its sessions."""
+    key = _delivery("cookie", wanted)
+    return [_existing_secret(client, "client", wanted), {"name": key["secret"], "generate": {"value": {"length": 32}}, "deliver": key}]
+
+
+def _existing_secret(name: str, output: str, wanted: Mapping[str, str]) -> dict[str, Any]:
+    return {"name": name, "existing": True, "deliver": _delivery(output, wanted)}
+
+
+def _delivery(output: str, wanted: Mapping[str, str]) -> dict[str, str]:
+    """Return the place of a secret output of a resource: a Secret of its own beside the service."""
+    copy = short_name(f"{wanted['service']}-{wanted['resource']}-{name_part(output)}")
+    return {**wanted, "resource": f"{wanted['resource']}.{output}", "secret": copy}
+
+
+def _about_files(context: Context) -> list[str]:
+    """Return the warnings about the files of a service. Settings of a rollout do have an effect if the inventory chooses the strategy."""
+    chosen = "strategy" in context.service.rollout
+    return [str(each) for each in context.workload.warnings if not (chosen and each.path == "metadata.slipway.rollout")]
+
+
+def _about_extensions(context: Context) -> Iterator[str]:
+    for resource in context.workload.of_type("postgres"):
+        if resource.name in context.provided and (names := resource.params.get("extensions")):
+            yield f"{context.workload.file}: resources.{resource.name}: the inventory provides this database, so create {', '.join(names)} there yourself"
+
+
+def _unused_hosts(context: Context) -> Iterator[str]:
+    """Name the inventory's host names that no resource takes. It is no error: the inventory also serves earlier and later versions."""
+    where, file = f"slipway_services ({context.name})", context.workload.file
+    if context.service.host and not context.hosts:
+        yield f"{where}: host has no effect, because {file} has no resource of type `dns`; add one with a `route`, or remove it"
+    for name in sorted(set(context.service.hosts).difference(context.hosts), key=str):
+        hint = did_you_mean(str(name), context.hosts) or "remove it"
+        yield f"{where}: hosts.{printable(str(name))} has no effect, because {file} has no resource of type `dns` with this name; {hint}"
+
+
+def _unused_items(items: Sequence[Provided], found: Sequence[Context]) -> Iterator[str]:
+    """Name the items of ``slipway_resources`` that no service gets. After a typing error, it would get an empty database of the platform instead."""
+    used = [item for context in found for item in context.provided.values()]
+    types = {resource.type for context in found for resource in context.workload.resources.values()}
+    for index, item in enumerate(items):
+        if item not in used:
+            hint = "compare its `class` and `id` with those in score.yaml" if item.type in types else did_you_mean(item.type, types) or "remove it"
+            yield f"slipway_resources[{index}] (type {printable(item.type)}) has no effect, because no service gets it; {hint}"
+
+
+def _warnings(workload: Workload) -> Iterator[str]:
+    if probe := workload.assumed_readiness:
+        port = probe.handler["tcpSocket"]["port"]
+        yield (
+            f"{workload.file} has no `readinessProbe`, so a pod gets requests as soon as port {port} accepts connections, even if its database is down; better "
+            f"ask the program: readinessProbe: {{httpGet: {{path: /readyz, port: {port}}}}}, or exec with a command"
+        )
+
+
+def _images(found: Sequence[Context]) -> list[dict[str, Any]]:
+    """Return the images that services name by tag, each once with its services and its repository in the environment's registry."""
+    used: dict[Reference, set[str]] = {}
+    for context in found:
+        for container in context.workload.containers:
+            # Without the inventory, the value of a variable in the name is unknown.
+            if container.tagged and not (container.tagged.references and context.missing_variables):
+                used.setdefault(context.tagged_image(container), set()).add(context.name)
+    return [{"image": str(image), "repository": image.folder, "services": sorted(services)} for image, services in sorted(used.items(), key=str)]
+
+
+def _guards(context: Context) -> list[str]:
+    """Return the settings that only a run of Slipway can carry out during a release."""
+    workload, strategy = context.workload, {**context.workload.rollout, **context.service.rollout}.get("strategy", rollout.ROLLING)
+    wanted = {
+        f"rollout.strategy: {strategy}": strategy != rollout.ROLLING,
+        "smoke": workload.smoke.get("requests") or workload.smoke.get("command"),
+        "migrate.plan": workload.migration and workload.migration.plan,
+    }
+    return [name for name, given in wanted.items() if given]
+
+
+def _rollout(context: Context) -> dict[str, Any]:
+    """Return the settings of a canary or blue/green rollout, for a tree with Flagger."""
+    found = rollout.strategy(context)
+    return {"rollout": found} if found and found["strategy"] != rollout.ROLLING else {}
+
+
+def _hosts(context: Context) -> set[str]:
+    return {route.host for route in context.routes}
+
+
+def _build(context: Context) -> dict[str, Any]:
+    build, migrates = context.workload.build, context.workload.migration
+    assert build is not None
+    return {
+        "name": context.name,
+        "source": str(context.workload.folder),
+        "containerfile": build.containerfile,
+        "target": build.target or "",
+        "tests": build.tests or "",
+        "arguments": dict(build.args or {}),
+        **({"migration_files": list(migrates.files)} if migrates and migrates.files else {}),
+    }
+
+
+def _describe(context: Context) -> dict[str, Any]:
+    workload = context.workload
+    return {
+        "name": workload.name,
+        "file": workload.file,
+        "source": str(workload.folder),
+        "build": None if workload.build is None else dataclasses.asdict(workload.build) | {"args": dict(workload.build.args or {})},
+        "containers": [container.name for container in workload.containers],
+        "ports": {port.name: {"port": port.number, "target_port": port.target, "protocol": port.protocol} for port in workload.ports},
+        "resources": {
+            item.name: {"type": item.type, "class": item.resource_class, "id": item.id, "params": dict(item.params)} for item in workload.resources.values()
+        },
+        "routes": [{"resource": route.resource, "host": route.host, "path": route.path, "port": route.port.number} for route in context.routes],
+        "hosts": sorted(_hosts(context)),
+        "dependencies": sorted({name for name, _ in context.dependencies}),
+        "replicas": context.replicas,
+        "autoscales": context.autoscaling is not None,
+        "requests": pod.requests(context),
+        **processes.describe(context),
+        "guards": _guards(context),
+        "migrates": workload.migration is not None,
+        "objectives": dict(workload.objectives),
+        "verify": dict(workload.verify),
+        "login": None if workload.login is None else list(workload.login),
+    }

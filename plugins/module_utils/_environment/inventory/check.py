@@ -1,0 +1,247 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check all variables of an inventory at once. Variables that are not Slipway's stay the user's own, unless they look like a mistake."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document import invisible
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import files, names, providers, schema, values
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.files import Files, Origin
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Finding, Verdict, Weight, variable_of
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OWN, SETTINGS, STRICT, Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import PROVIDERS, Settings
+
+_KEEP = f"if the variable is your own, add its name to {OWN}"
+
+
+@dataclass(frozen=True)
+class Variable:
+    """A variable as Ansible has it. ``typed``: it comes from ``-e``. ``keys``: those of its value, if that is a mapping.
+
+    ``uses``: the names in its templates. ``encrypted``: it is or uses an encrypted value.
+    """
+
+    origin: Origin
+    typed: bool = False
+    keys: Collection[str] = ()
+    uses: Collection[str] = ()
+    encrypted: bool = False
+
+
+@dataclass(frozen=True)
+class Undefined:
+    """The value of a variable whose template uses another that does not exist."""
+
+    name: str
+
+
+@dataclass(frozen=True)
+class Inventory:
+    """``value``: evaluates one of Slipway's variables, with ``values.UNKNOWN`` for each part that may be secret; the user's own are never evaluated.
+
+    ``settings``: only the providers. ``folder``: that of the inventory, if it has one. ``groups``: all of its groups; ``member_of``: those of this host.
+    """
+
+    variables: Mapping[str, Variable]
+    value: Callable[[str], Any]
+    settings: Settings
+    folder: Path | None = None
+    groups: Collection[str] = ()
+    member_of: Collection[str] = ()
+
+
+def check(inventory: Inventory, catalogue: Catalogue, sources: Files, others: Sequence[str] = ()) -> Verdict:
+    """Return what stops the run, and the warnings. ``others``: the mistakes that other checks found; they get the place of the variable they begin with."""
+    run = _Check(inventory, catalogue, sources)
+    found = sorted(set(run.findings()), key=lambda each: each.problem)
+    strict = STRICT in inventory.variables and str(inventory.value(STRICT)).lower() in ("true", "yes", "on", "1")
+    stops = [each for each in found if each.weight is Weight.ERROR or (strict and each.weight is Weight.DOUBT)]
+    wrong = {variable_of(each.problem.path) for each in found if each.weight is Weight.ERROR}
+    placed = [run.placed(text) for text in others if variable_of(text) not in wrong and not any(text.endswith(each.problem.message) for each in stops)]
+    return Verdict([*map(str, stops), *placed], [*(str(each) for each in found if each not in stops), *_unheard(inventory)])
+
+
+def _unheard(inventory: Inventory) -> list[str]:
+    """Warn if an environment matters enough to have a policy, but its alerts reach nobody. A team's own stack has its own receivers."""
+    policy, receivers = (inventory.value(name) if name in inventory.variables else None for name in ("promotion_policy", "observability_receivers"))
+    file = Path(policy) if isinstance(policy, str) else inventory.folder and inventory.folder / "policy.yml"
+    if not (file and file.is_file()) or "slipway_guest_of" in inventory.variables:  # a guest is for trying
+        return []
+    if inventory.settings.profile == "off":
+        return ["this environment has a policy, but nobody hears of an outage: write observability_profile: minimal, and fill in observability_receivers"]
+    if isinstance(receivers, list):
+        receivers = [each for each in receivers if not (isinstance(each, Mapping) and each.get("heartbeat") is True)]
+    if receivers or inventory.settings.observer == "existing":
+        return []
+    return ["this environment has a policy, but its alerts reach nobody: add a receiver to observability_receivers"]
+
+
+@dataclass(frozen=True)
+class _Check:
+    inventory: Inventory
+    catalogue: Catalogue
+    sources: Files
+
+    def findings(self) -> Iterator[Finding]:
+        for name, variable in self.inventory.variables.items():
+            if self._is_own(name) and name not in SETTINGS:
+                continue
+            if name in self.catalogue.derived:
+                if not variable.typed and name not in self._used:
+                    yield from self._about(name, Weight.NOTE, "has no effect, because the playbooks derive this input of the role", f"remove it; {_KEEP}")
+            elif name in self.catalogue.options:
+                yield from self._setting(name, variable)
+            elif not names.is_foreign(name):
+                yield from self._other(name, variable)
+        yield from self._ports()
+        if self.inventory.folder:
+            yield from self._files(self.inventory.folder)
+
+    def placed(self, mistake: str) -> str:
+        """Return the mistake of another check with the place of its variable, and without an encrypted value."""
+        name = variable_of(mistake)
+        variable = self.inventory.variables.get(name)
+        found = variable and self.sources.variable(name, variable.origin)
+        if variable and variable.encrypted:
+            mistake = f"{name} is not valid; its value is encrypted, so compare it with the reference of the inventory's variables"
+        return str(Finding(Weight.ERROR, found[0].at_key((name,), mistake))).replace(f" {name}: {name}", f" {name}", 1) if found else mistake
+
+    @cached_property
+    def _own(self) -> list[str]:
+        given = self.inventory.value(OWN) if OWN in self.inventory.variables else ()
+        return given.split(",") if isinstance(given, str) else [each for each in given if isinstance(each, str)] if isinstance(given, list) else []
+
+    @cached_property
+    def _used(self) -> set[str]:
+        return {name for variable in self.inventory.variables.values() for name in variable.uses}
+
+    def _is_own(self, name: str) -> bool:
+        return any(fnmatchcase(name, pattern) for pattern in self._own)
+
+    def _is_unset(self, name: str) -> bool:
+        return name in self.catalogue.options and name not in self.catalogue.derived and name not in self.inventory.variables
+
+    def _about(self, name: str, weight: Weight, message: str, hint: str, *below: str) -> Iterator[Finding]:
+        if found := self.sources.variable(name, self.inventory.variables[name].origin):
+            yield Finding(weight, found[0].at_key((name, *below), message, hint))
+
+    # --- variables of Slipway
+
+    def _setting(self, name: str, variable: Variable) -> Iterator[Finding]:
+        value = self.inventory.value(name)
+        found = self.sources.variable(name, variable.origin, value)
+        if found is None:
+            return
+        document, twice = found
+        yield from (Finding(Weight.DOUBT, each) for each in (*twice, *document.warnings))
+        unmet = providers.unmet(name, self.inventory.settings)
+        if unmet and value not in (None, "", [], {}) and name not in self._used and all(map(self._is_chosen, unmet)):
+            chosen = f" with `{first}: {providers.chosen(self.inventory.settings, first)}`" if len(unmet) < 3 and (first := next(iter(unmet))) else ""
+            yield Finding(Weight.NOTE, document.at_key((name,), f"has no effect{chosen}", f"remove it, or choose {providers.text(unmet)}"))
+        # Nothing reads a setting without an effect, and only Slipway's own playbook picks the keys of certificates_acm.
+        harmless = bool(unmet) or name == "certificates_acm"
+        for each in self._value(name, document):
+            yield replace(each, weight=Weight.DOUBT) if harmless and each.weight is Weight.ERROR else each
+
+    def _is_chosen(self, name: str) -> bool:
+        """Tell whether a provider is valid and the inventory's own. With ``-e``, it is chosen for one run."""
+        variable = self.inventory.variables.get(name)
+        return providers.chosen(self.inventory.settings, name) in providers.CHOICES[name] and not (variable and variable.typed)
+
+    def _value(self, name: str, document: Document) -> Iterator[Finding]:
+        value, wanted = document.data[name], schema.variable(self.catalogue, name)
+        if isinstance(value, Undefined):
+            # The default of a role is defined later, and a setting of one playbook may use a switch of it.
+            if value.name not in self.catalogue.options and (name in SETTINGS or name in self.catalogue.roles):
+                near = names.misspelt(value.name, list(self.inventory.variables))
+                hint = f"did you mean `{near}`?" if near else "set it"
+                yield Finding(Weight.DOUBT, document.at_value((name,), f"uses `{value.name}`, which is not set", hint))
+        elif value is None and name in self.catalogue.roles and name not in PROVIDERS:
+            yield Finding(Weight.DOUBT, document.at_key((name,), "has no value", "write one, or remove the line for the default"))
+        elif value not in (None, "", {}) or (value == "" and name in self.catalogue.roles and name not in SETTINGS):
+            if name.endswith("_provider") or name == "observability_profile":  # _environment.model.checks knows what else each of them needs
+                return
+            yield from values.Check(document, self._is_unset, self._is_own).findings(name, wanted)
+
+    def _ports(self) -> Iterator[Finding]:
+        """Find a port that two settings name: on this machine, or on the nodes."""
+        taken: dict[tuple[bool, str], str] = {}
+        settings, given = self.inventory.settings, self.inventory.variables
+        ports = [name for name in self.catalogue.names if name.endswith("_port") and not providers.unmet(name, settings)]
+        for name in sorted(ports, key=given.__contains__):
+            port = self.inventory.value(name) if name in given else self.catalogue.options[name].get("default")
+            on_nodes = name.endswith("_node_port")
+            if isinstance(port, int | str) and (on_nodes or settings.cluster_provider == "kind"):
+                other = taken.setdefault((on_nodes, str(port)), name)
+                yield from self._about(name, Weight.ERROR, f"{port} is also the port of {other}", "choose another one") if other != name else ()
+
+    # --- other variables
+
+    def _other(self, name: str, variable: Variable) -> Iterator[Finding]:
+        # A template of the inventory that uses a name is a good sign that it is the user's own.
+        used, known = name in self._used, self.catalogue.names
+        near = names.misspelt(name, known, 1) if used else names.misspelt(name, known) or names.reworded(name, known)
+        if near:
+            yield from self._about(name, Weight.DOUBT, "unknown variable", f"did you mean `{near}`? {_KEEP.capitalize()}")
+        elif stray := invisible.stray(name, prose=False):
+            yield from self._about(name, Weight.DOUBT, "the name contains an invisible character", "" if variable.origin.line else stray)
+        elif not used and name.startswith(names.PREFIX):
+            yield from self._about(name, Weight.NOTE, "Slipway has no such variable", _KEEP)
+        elif not used and not variable.typed:
+            yield from self._too_far_left(name, variable)
+            for key in filter(self._is_unset, variable.keys):
+                yield from self._about(name, Weight.NOTE, values.NO_SETTING, f"if you mean that, {values.TOP_LEVEL}", key)
+
+    @cached_property
+    def _nested(self) -> dict[str, Schema]:
+        """The inventory's settings that have keys."""
+        given = (name for name in self.inventory.variables if name in self.catalogue.options and name not in self.catalogue.derived)
+        return {name: found for name in given if values.keys_of(found := schema.variable(self.catalogue, name))}
+
+    def _too_far_left(self, name: str, variable: Variable) -> Iterator[Finding]:
+        """Find a key of a setting that lost its indentation. Right below that setting it is probably a mistake; elsewhere it may be one."""
+        parents = [each for each, found in self._nested.items() if _has_key(found, name)]
+        above = next(filter(self.catalogue.options.__contains__, self.sources.before(name, variable.origin)), "") if parents else ""
+        if above in parents:
+            yield from self._about(name, Weight.DOUBT, f"is not a variable, but a key of {above}", f"indent it; {_KEEP}")
+        elif lacking := [each for each in parents if name in values.keys_of(self._nested[each]) and _lacks(self.inventory.value(each), name)]:
+            yield from self._about(name, Weight.NOTE, f"is not a variable, but a key of {' and '.join(lacking)}", f"move it there; {_KEEP}")
+
+    # --- files
+
+    def _files(self, folder: Path) -> Iterator[Finding]:
+        for path, reason in files.unread(folder, self.inventory.groups):
+            yield Finding(Weight.DOUBT, Problem(self.sources.shown(str(path)), 1, 1, "", "Ansible does not read this file", reason))
+        for path in files.of_groups(folder, self.inventory.member_of):
+            if path.resolve().is_relative_to(folder.resolve()):
+                yield from self._overridden(path, folder.resolve())
+
+    def _overridden(self, path: Path, folder: Path) -> Iterator[Finding]:
+        """Find settings of the environment's own file that lose against a shared file, or against another one of the same group."""
+        document = self.sources.read(str(path))[0]
+        for name in document.data if document and isinstance(document.data, dict) else ():
+            variable = self.inventory.variables.get(name)
+            if document and variable and not variable.typed and name in self.catalogue.options:
+                other = Path(variable.origin.file).resolve()
+                same_group = other.parent == path.resolve().parent != folder / "group_vars"
+                if other != path.resolve() and other.is_file() and (same_group or not other.is_relative_to(folder)):
+                    message = f"has no effect, because {self.sources.shown(str(other))} sets it, too"
+                    yield Finding(Weight.NOTE, document.at_key((name,), message, "keep one"))
+
+
+def _has_key(found: Schema, name: str) -> bool:
+    return any(key == name or _has_key(inner, name) for key, inner in values.keys_of(found).items())
+
+
+def _lacks(value: Any, key: str) -> bool:
+    return any(item is None or (isinstance(item, Mapping) and key not in item) for item in (value if isinstance(value, list) else [value]))

@@ -1,0 +1,95 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules of ``slipway_tree`` for Flux: its installation, and the charts that it installs in place of the role."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, values
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.options import is_on
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+
+ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
+"""For kustomize-controller. By default, it looks at a dependency twice a minute, and a correction waits for the pods that it should replace."""
+_LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
+
+
+def installs(settings: Settings) -> bool:
+    tree = settings.slipway_tree
+    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_on(tree.get("install"))
+
+
+def chart(environment: Environment) -> dict[str, dict[str, Any]]:
+    """Return the values of Flux's chart."""
+    if not installs(environment.settings):
+        return {}
+    unused = {name: {"create": False} for name in ("imageAutomationController", "imageReflectionController")}
+    return {"flux": {**unused, "kustomizeController": {"container": {"additionalArgs": list(ARGUMENTS)}}}}
+
+
+def is_pulled(settings: Settings, item: Mapping[str, Any]) -> bool:
+    """Tell whether a chart of the team becomes a HelmRelease."""
+    return _takes_charts(settings) and not _obstacle(item) and (item.get("pulled") is None or is_on(item["pulled"]))
+
+
+def notes(environment: Environment, own: list[Mapping[str, Any]]) -> list[str]:
+    """Name the charts of the team that Flux can't install."""
+    staying = [item for item in own if _takes_charts(environment.settings) and item.get("pulled") is None and _obstacle(item)]
+    return [f"runs install the chart {item.get('name')}, not Flux, because {_obstacle(item)}" for item in staying]
+
+
+def mistakes(settings: Settings) -> Iterator[str]:
+    tree, login = settings.slipway_tree, settings.slipway_tree.get("login_files")
+    for key in (key for key in ("install", "charts") if is_on(tree.get(key))):
+        if tree.get("controller") != "flux" or not tree.get("path"):
+            yield f"slipway_tree.{key} is for a Flux that pulls every release: also write controller: flux, and path: <a clone of the repository>"
+    if installs(settings):
+        yield from _source(tree)
+    if tree.get("controller") == "flux" and tree.get("source") and values.object_name(str(tree["source"])):
+        yield "slipway_tree.source is no name of a GitRepository: write the name alone, such as flux-system; an address belongs in repository"
+    if login and not (installs(settings) and tree.get("repository")):
+        yield "slipway_tree.login_files has no effect without install: true and repository: write both, or remove it"
+    if isinstance(login, Mapping) and set(login) - {"ca.crt"} not in _LOGINS:
+        yield "slipway_tree.login_files: write the files for username and password, for bearerToken, or for identity and known_hosts; ca.crt may be added"
+    for item in (item for item in settings.slipway_charts if isinstance(item, Mapping) and is_on(item.get("pulled"))):
+        if why := _obstacle(item) or ("" if _takes_charts(settings) else "slipway_tree has neither install: true nor charts: true"):
+            yield f"slipway_charts: {item.get('name')} can't be pulled, because {why}: remove its key pulled"
+
+
+def unreadable_login(settings: Settings, roles: Collection[str], folder: Path) -> list[str]:
+    """Only a run that points Flux at the tree needs the files; a pipeline that releases has none."""
+    login = settings.slipway_tree.get("login_files")
+    return unreadable(login, folder) if "charts" in roles and installs(settings) and isinstance(login, Mapping) else []
+
+
+def _source(tree: Mapping[str, Any]) -> Iterator[str]:
+    repository, login = str(tree.get("repository") or ""), tree.get("login_files") or ()
+    if not repository:
+        yield from [] if tree.get("source") else ["slipway_tree.install needs the repository: write repository: <URL>, or source: <a GitRepository of yours>"]
+    elif credentials.without_login(repository) != repository:
+        yield "slipway_tree.repository has a login or parameters: write the address alone, and name the files with the login in slipway_tree.login_files"
+    elif not (address := credentials.as_url(repository)).startswith(("https://", "http://", "ssh://")):
+        yield "slipway_tree.repository is no address that Flux can read: write one that begins with https:// or ssh://"
+    elif "/-/" in address:
+        yield f"slipway_tree.repository is a page of GitLab: write {address.partition('/-/')[0]}, and the branch in slipway_tree.revision"
+    elif address.startswith("ssh://") and "identity" not in login:
+        yield "slipway_tree.repository is read by SSH, which needs a key: write login_files: {identity: <private key>, known_hosts: <file>}"
+
+
+def _takes_charts(settings: Settings) -> bool:
+    tree = settings.slipway_tree
+    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_on(tree.get("install") if tree.get("charts") is None else tree["charts"])
+
+
+def _obstacle(item: Mapping[str, Any]) -> str:
+    reference = str(item.get("chart"))
+    if item.get("unless_running"):
+        return "the cluster shares it"
+    if not (item.get("repository") or reference.startswith("oci://")) or not item.get("version") or "@" in reference:
+        return "it is not named by repository and version"
+    return ""

@@ -1,0 +1,78 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The company's login of an environment (``slipway_login``), as the roles take it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import permissions, provider
+
+_SERVICES = ("services_client_id", "services_secret")
+_FIELDS = (*provider.OPTIONS, "access", *_SERVICES)
+
+
+def login(settings: Settings) -> dict[str, Any]:
+    """Return the cluster's part of the settings. Developers without namespaces are those of the environment's namespace."""
+    given = {name: value for name, value in settings.slipway_login.items() if name not in _SERVICES}
+    if not given:
+        return {}
+    access = [
+        {"namespaces": [settings.slipway_namespace], **entry} if entry.get("role") == "developer" else dict(entry)
+        for entry in (given["access"] if isinstance(given.get("access"), list) else ())
+        if isinstance(entry, Mapping)
+    ]
+    return {**given, "access": access}
+
+
+def secret(settings: Settings) -> str:
+    """Return the name of the secret of the login's client for services; empty if services can't have a login."""
+    return str(settings.slipway_login.get("services_secret") or "")
+
+
+def of_services(settings: Settings, services: Mapping[str, Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the login for services as the gateway's role takes it; {} if it guards none. ``services``: as in the result of ``score_info``."""
+    given = settings.slipway_login
+    if not secret(settings) or all(service.get("login") is None for service in services.values()):
+        return {}
+    own = {name: given[name] for name in ("issuer_url", "groups_claim", "required_claims", "scopes", "ca_file") if given.get(name)}
+    return {**own, "client_id": given.get("services_client_id") or given["client_id"]}
+
+
+def mistakes(settings: Settings) -> Iterator[str]:
+    """Return a message for the first mistake, with its place and a correction."""
+    given = settings.slipway_login
+    if not given:
+        return
+    unknown = sorted(set(map(str, given)) - set(_FIELDS))
+    entries = given.get("access") or []
+    if unknown:
+        yield f"slipway_login: unknown setting {unknown[0]}; {did_you_mean(unknown[0], _FIELDS)}"
+    elif not isinstance(entries, list) or not all(isinstance(entry, Mapping) for entry in entries):
+        yield "slipway_login.access: write a list of groups, such as [{group: shop-team, role: developer}]"
+    else:
+        try:
+            provider.read(given)
+            permissions.groups(login(settings)["access"], "")
+        except InvalidInput as error:
+            yield f"slipway_login.{error.message}"
+        except (TypeError, AttributeError):  # the check of the inventory's schema names the value
+            yield "slipway_login: a value has the wrong type"
+    known = {str(item.get("name")) for item in settings.slipway_secrets if isinstance(item, Mapping)}
+    if secret(settings) and secret(settings) not in known:
+        yield (
+            f"slipway_login.services_secret: the secret {secret(settings)} is not in slipway_secrets: add "
+            f"{{name: {secret(settings)}, file: <private file with its value>}}"
+        )
+    if settings.cluster_provider == "eks" and given.get("ca_file"):
+        yield "slipway_login.ca_file: EKS only accepts a provider with a public certificate, at a public address; remove ca_file, or write another issuer_url"
+    developers = [entry for entry in entries if isinstance(entry, Mapping) and entry.get("role") == "developer"] if isinstance(entries, list) else []
+    if settings.shares_cluster and not all(entry.get("namespaces") for entry in developers):
+        yield (
+            "slipway_login.access: a developer has no namespaces, and other environments are on this cluster: name those of all environments, since each "
+            f"run replaces the permissions, such as namespaces: [{settings.slipway_namespace}]"
+        )

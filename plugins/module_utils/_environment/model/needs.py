@@ -1,0 +1,142 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The order of the roles, the results that each needs, and those that are missing for a run."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.guest import BORROWED
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+
+TAKES: Mapping[str, tuple[str, ...]] = {
+    "registry": (),
+    "image": ("registry",),
+    "kind": (),
+    "eks": (),
+    "ingress": ("cluster", "registry"),
+    "postgres": ("cluster", "registry"),
+    **dict.fromkeys(SERVERS, ("cluster", "registry")),
+    "secrets": ("cluster", "postgres"),
+    "observability": ("cluster", "registry", "ingress"),
+    "charts": ("cluster",),
+    "release": ("cluster", "registry", "image", "postgres", "secrets", "ingress"),
+    "backup": ("cluster", "registry"),
+}
+"""The roles of site.yml, with the roles whose results each needs. ``cluster`` stands for the role of the cluster's provider.
+
+Nothing needs the roles of ``SERVERS``, because each runs only if a service asks for its type.
+"""
+
+_OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "release"}, "deploy": set(TAKES) - {"release", "backup"}}
+"""The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
+
+_BESIDES = {
+    "authority": ("registry", "kind", "ingress", "postgres", "secrets", "release"),
+    "certificates": ("registry", "ingress", "postgres"),
+    "guests": ("ingress",),
+    "promote": ("release",),
+    "render": ("release",),
+    "secret": ("secrets",),
+}
+"""The roles of playbooks other than site.yml, by their stage."""
+
+_ON_NODES = ("certificates", "authority")
+_WRITE_TREES = ("deploy", "promote")
+_BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVERS}
+
+
+@dataclass(frozen=True)
+class Run:
+    """A run of ansible-playbook. ``needs``: results that a playbook other than site.yml needs; None for site.yml, where the needs of its roles apply.
+
+    ``versions``: versions and tags from the inventory and the command line. ``stage``: the first one of the run. ``first``: it is a run of site.yml
+    that found no embedded cluster, so no release can be running. ``key``: the file with a person's key for the backups.
+    ``reads``: it changes nothing. ``checks``: it has ``--check``. ``resumes``: a schedule has started it, to go on with a promotion.
+    """
+
+    tags: Sequence[str] = ("all",)
+    skipped: Sequence[str] = ()
+    needs: Sequence[str] | None = None
+    versions: Mapping[str, Any] = field(default_factory=dict)
+    stage: str = "build"
+    first: bool = False
+    key: str = ""
+    reads: bool = False
+    checks: bool = False
+    resumes: bool = False
+
+    @property
+    def roles(self) -> list[str]:
+        """The roles of site.yml in this run."""
+        if self.needs is not None:
+            return []
+        left_out = {*self.skipped, *_OTHERS.get(self.stage, ())}
+        return [role for role in TAKES if ("all" in self.tags or role in self.tags) and role not in left_out]
+
+    @property
+    def tagged(self) -> list[str]:
+        """The roles that the tags select, in whichever playbook and stage."""
+        return replace(self, needs=None, stage="build").roles
+
+    def validates(self, environment: Environment) -> list[str]:
+        """Return the roles whose inputs ``preflight`` validates: those that this run may reach. The others that it reaches validate their own."""
+        settings = environment.settings
+        used = {
+            **dict.fromkeys(("image", "ingress", "postgres", "secrets", "release"), True),
+            "registry": not settings.slipway_guest_of,
+            "kind": settings.runs_cluster,
+            "observability": settings.profile != "off",
+            "backup": bool(settings.slipway_backups),
+        }
+        return [role for role in (*self.roles, *_BESIDES.get(self.stage, ())) if used.get(role)]
+
+    @property
+    def builds(self) -> bool:
+        """Whether the run builds images, for the services or for a server of a role."""
+        return bool(_BUILDING & set(self.roles))
+
+    def on_this_machine(self, settings: Settings) -> bool:
+        """Whether the run builds images, or works on the containers of an embedded cluster. Only that needs root, Linux and the machine's lock."""
+        mounts = "backup" in self.roles and bool(settings.slipway_backups) and self.stage != "deploy"
+        on_nodes = settings.runs_cluster and ("kind" in self.roles or self.stage in _ON_NODES)
+        return self.builds or on_nodes or (settings.cluster_provider == "kind" and mounts)
+
+    @property
+    def uses_cluster(self) -> bool:
+        """Whether the run works inside the cluster."""
+        return "cluster_result" in (self.needs or ()) or any("cluster" in TAKES[role] for role in self.roles)
+
+    def needs_lease(self, settings: Settings) -> bool:
+        """Whether the stage can't begin without the Lease. Earlier stages may create or repair the cluster, and one that pulls may be out of reach."""
+        return (
+            self.uses_cluster and self.stage not in ("build", "provision", "rebuild") and not (settings.slipway_tree.get("path") and self.stage in _WRITE_TREES)
+        )
+
+    def observes_last(self, environment: Environment) -> bool:
+        """Whether observability comes after the release, so that the services answer minutes sooner.
+
+        A first release is not judged by metrics. Autoscalers need them from the start, and charts may bring some.
+        """
+        settings = environment.settings
+        scales = settings.slipway_charts or any(service.get("autoscales") for service in (environment.score.get("services") or {}).values())
+        both = {"observability", "release"} <= set(replace(self, stage="build").roles)
+        return self.first and both and settings.runs_cluster and environment.observed and not scales
+
+    def keeping(self, results: Results, in_mesh: Sequence[str] = ()) -> list[str]:
+        """Return the roles, among those that the tags select, that keep something only for a release. ``in_mesh``: those that keep their pods there."""
+        return [role for role in self.tagged if results.of(role).get("kept") or role in in_mesh]
+
+    def absent(self, settings: Settings, results: Results) -> list[str]:
+        """Return the needed results that neither an earlier run stored nor this run creates."""
+        taken = [f"{role}_result" for asked in self.roles for role in TAKES[asked]] if self.needs is None else self.needs
+        made = {f"{role}_result" for role in self.roles} | {"existing_result"}
+        made -= set(BORROWED if settings.slipway_guest_of else ())
+        made |= {"image_result"} if "release" in results else set()  # the images of an environment that builds none were promoted
+        names = {name.replace("cluster_result", f"{settings.cluster_provider}_result") for name in taken}
+        return sorted(name for name in names - made if name.removesuffix("_result") not in results)

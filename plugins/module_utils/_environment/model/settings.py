@@ -1,0 +1,233 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings of an inventory that concern the whole environment. Inputs of a single role go straight to that role."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from pathlib import PurePath
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
+
+Value = Callable[[str], Any]
+"""The value of a variable of the inventory by its name; None if it has none."""
+
+PROVIDERS: Mapping[str, tuple[str, ...]] = {
+    "cluster_provider": ("kind", "eks", "existing"),
+    "registry_provider": ("local", "ecr", "existing"),
+    "postgres_provider": ("local", "rds"),
+    "secrets_provider": ("local", "aws", "vault"),
+    "ingress_provider": ("local", "aws", "openshift", "existing"),
+}
+
+PROFILES = ("off", "minimal", "full")
+"""Values of ``observability_profile``."""
+OBSERVERS = ("local", "aws", "existing")
+"""Values of ``observability_provider``."""
+
+VERSIONS = ("eks_version", "kind_kubernetes_version", "postgres_version", "promotion_moving_tags", "registry_mutable_tags", "secrets_operator_version")
+"""Variables with versions or tags. Without quotes, YAML reads 1.10 as 1.1."""
+
+
+@dataclass(frozen=True)
+class Settings:
+    """Each field has the name of its variable. A variable that is unset, empty or of the wrong type has the default here."""
+
+    slipway_environment: str = ""
+    slipway_project: str = ""
+    slipway_guest_of: str = ""
+    slipway_namespace: str = ""
+    slipway_domain: str = ""
+    slipway_services: Sequence[Mapping[str, Any]] = ()
+    slipway_secrets: Sequence[Mapping[str, Any]] = ()
+    slipway_resources: Sequence[Mapping[str, Any]] = ()
+    slipway_charts: Sequence[Mapping[str, Any]] = ()
+    slipway_tree: Mapping[str, Any] = field(default_factory=dict)
+    slipway_login: Mapping[str, Any] = field(default_factory=dict)
+    slipway_backups: Mapping[str, Any] = field(default_factory=dict)
+    slipway_sleep: Mapping[str, Any] = field(default_factory=dict)
+    slipway_admission: Mapping[str, Any] = field(default_factory=dict)
+    slipway_mesh: str = "none"
+    slipway_mesh_mode: str = "strict"
+    slipway_project_dir: str = ""
+    slipway_images_lock: str = ""
+    slipway_state_dir: str = ""
+    slipway_state_namespace: str = "kube-system"
+
+    cluster_provider: str = ""
+    registry_provider: str = ""
+    postgres_provider: str = ""
+    secrets_provider: str = ""
+    ingress_provider: str = ""
+
+    registry_port: int = 0
+    registry_pull_port: int = 0
+    kind_api_port: int = 0
+    ingress_http_port: int = 0
+    ingress_https_port: int = 0
+
+    cluster_kubeconfig: str = ""
+    registry_host: str = ""
+    registry_auth_file: str = ""
+    registry_pull_secret_file: str = ""
+    registry_ca_file: str = ""
+    registry_pull_accounts: Sequence[Any] = ()
+
+    aws_account_id: str = ""
+    aws_region: str = ""
+    aws_profile: str = ""
+    aws_tags: Mapping[str, str] = field(default_factory=dict)
+    aws_network: Mapping[str, Any] = field(default_factory=dict)
+    aws_cluster_environment: str = ""
+    aws_registry_environment: str = ""
+    eks_name: str = ""
+    eks_zones: Sequence[str] = ()
+    eks_nodes: str = "auto"
+    ingress_aws: Mapping[str, Any] = field(default_factory=dict)
+    ingress_dns: Mapping[str, Any] = field(default_factory=dict)
+    ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
+    ingress_issuer: str = "local_ca"
+    ingress_acme: Mapping[str, Any] = field(default_factory=dict)
+    secrets_vault: Mapping[str, Any] = field(default_factory=dict)
+    postgres_name: str = ""
+    postgres_backup_days: int = 7
+    release_settings: Mapping[str, Any] = field(default_factory=dict)
+
+    observability_profile: str = ""
+    observability_provider: str = ""
+    observability_namespace: str = ""
+    observability_more_namespaces: Sequence[str] = ()
+    observability_prometheus: Mapping[str, Any] = field(default_factory=dict)
+    observability_loki: Mapping[str, Any] = field(default_factory=dict)
+    observability_otlp: Mapping[str, Any] = field(default_factory=dict)
+    observability_jaeger: Mapping[str, Any] = field(default_factory=dict)
+
+    certificates_endpoints: Sequence[Any] = ()
+    certificates_files: Sequence[Any] = ()
+    certificates_kubernetes: Sequence[Any] = ()
+    certificates_cluster: Sequence[Any] = ()
+    certificates_aws: Sequence[Any] = ()
+    certificates_acm: Sequence[Any] = ()
+    certificates_ca_file: str = ""
+
+    server_providers: Mapping[str, str] = field(default_factory=dict)
+    """The providers of types in ``SERVERS``, by variable. An inventory need not name them."""
+    unset: frozenset[str] = frozenset()
+    """Variables without a value. An empty list or mapping is a value."""
+    mistyped: tuple[str, ...] = ()
+    """A sentence for each value of the wrong type."""
+
+    @classmethod
+    def read(cls, value: Value) -> Settings:
+        known: dict[str, Any] = {}
+        unset, mistyped, defaults = set(), [], cls()
+        for each in fields(cls)[:-3]:
+            given, default = value(each.name), getattr(defaults, each.name)
+            if given is None or given == "":
+                unset.add(each.name)
+            elif each.name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):
+                mistyped.append("slipway_services: write each item with its keys, such as {source: services/shop}")
+            elif isinstance(default, str):
+                known[each.name] = str(given)
+            elif isinstance(default, int) and str(given).isdecimal():
+                known[each.name] = int(given)
+            elif isinstance(given, list if default == () else dict) and not isinstance(default, int):
+                known[each.name] = given
+            else:
+                # An address may have a login or a token.
+                said = "has the wrong form" if any(sign in str(given) for sign in "@?=") else f"is {given}"
+                mistyped.append(f"{each.name} {said}: write {_FORMS[type(default)]}")
+        servers = {name: str(given) for name in (f"{kind}_provider" for kind in SERVERS) if (given := value(name))}
+        return cls(**known, server_providers=servers, unset=frozenset(unset), mistyped=tuple(mistyped))
+
+    @property
+    def providers(self) -> tuple[str, ...]:
+        return tuple(getattr(self, name) for name in PROVIDERS)
+
+    @property
+    def profile(self) -> str:
+        """The value of ``observability_profile``. YAML reads ``off`` without quotes as false.
+
+        Without a value, only an embedded cluster with the local CA gets the pages: an ACME server would first have to reach their host name.
+        Naming a team's own stack switches it on, too.
+        """
+        embedded = self.cluster_provider == "kind" and self.ingress_issuer == "local_ca"
+        given = self.observability_profile or ("minimal" if embedded or self.observer == "existing" else "off")
+        return "off" if given == "False" else given
+
+    @property
+    def observer(self) -> str:
+        """The value of ``observability_provider``. Without one, CloudWatch observes EKS, and Slipway's own programs observe other clusters."""
+        return self.observability_provider or ("aws" if self.cluster_provider == "eks" else "local")
+
+    @property
+    def has_stack(self) -> bool:
+        """Whether a team's own Prometheus reads the metrics."""
+        return self.profile != "off" and self.observer == "existing"
+
+    @property
+    def has_gateway(self) -> bool:
+        """Whether a team's own Gateway serves the routes."""
+        return self.ingress_provider == "existing"
+
+    @property
+    def gateway_ca_file(self) -> str:
+        return str(self.ingress_gateway.get("ca_file") or "") if self.has_gateway else ""
+
+    @property
+    def on_aws(self) -> bool:
+        return bool({"eks", "ecr", "rds", "aws"} & set(self.providers))
+
+    @property
+    def cluster_environment(self) -> str:
+        """The common name of the environments on a shared cluster; otherwise the environment's own name."""
+        return self.slipway_guest_of or self.aws_cluster_environment or self.slipway_environment
+
+    @property
+    def local_name(self) -> str:
+        """The environment's name among all on this machine: a part of the names of its containers, its network and its lock."""
+        return "-".join(filter(None, (self.slipway_project, self.slipway_environment)))
+
+    @property
+    def runs_cluster(self) -> bool:
+        """Whether the environment creates an embedded cluster. A guest uses that of its host."""
+        return self.cluster_provider == "kind" and not self.slipway_guest_of
+
+    @property
+    def embedded_name(self) -> str:
+        return "-".join(filter(None, ("slipway", self.slipway_project, self.slipway_guest_of or self.slipway_environment)))
+
+    @property
+    def cluster_dir(self) -> str:
+        """The state folder with the kubeconfig of a cluster that Slipway creates. That of a host lies beside its guest's."""
+        return str(PurePath(self.slipway_state_dir).parent / self.slipway_guest_of) if self.slipway_guest_of else self.slipway_state_dir
+
+    @property
+    def rds_names(self) -> list[str]:
+        """The RDS instance in use. If the inventory names it, the instance with the default name follows, which it was probably restored from."""
+        return list(dict.fromkeys(filter(None, (self.postgres_name, f"slipway-{self.slipway_environment}"))))
+
+    @property
+    def standby_region(self) -> str:
+        """The region that gets copies of RDS's backups. After a failover, the environment runs in its standby region, and has none."""
+        standby = self.slipway_backups.get("standby")
+        region = str(standby.get("region") or "") if isinstance(standby, Mapping) else ""
+        return "" if region == self.aws_region else region
+
+    @property
+    def registry_environment(self) -> str:
+        return self.aws_registry_environment or self.slipway_environment
+
+    @property
+    def shares_cluster(self) -> bool:
+        return self.cluster_environment != self.slipway_environment
+
+    @property
+    def zone(self) -> str:
+        """The hosted zone of Route 53, without the dot that may end its name."""
+        return str(self.ingress_aws.get("zone") or "").removesuffix(".")
+
+
+_FORMS = {int: "a whole number", tuple: "a list", dict: "a mapping of names to values"}

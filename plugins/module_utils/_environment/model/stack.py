@@ -1,0 +1,59 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A team's own monitoring stack (``observability_provider: existing``), as the playbooks need it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+
+_SCRAPED = ("ingress", "postgres", *SERVERS, "release")
+"""The roles with the input ``<role>_scrape_namespaces``, whose default is the namespace observability."""
+
+
+def _servers(settings: Settings) -> dict[str, Mapping[str, Any]]:
+    names = ("observability_prometheus", "observability_loki", "observability_otlp", "observability_jaeger")
+    return {name: getattr(settings, name) for name in names} if settings.has_stack else {}
+
+
+def _namespace(settings: Settings) -> str:
+    return str(settings.observability_prometheus.get("namespace") or "monitoring")
+
+
+def view(environment: Environment, waiting_dir: str) -> dict[str, Any]:
+    """``checked_first``: the stack is there before the run. ``secret_files``: where the values of its secrets are until the store has them."""
+    settings = environment.settings
+    own = {chart["namespace"] for chart in charts.wanted(environment)} if settings.has_stack else set()
+    from_charts = _namespace(settings) in own or any(f".{name}.svc" in str(each.get("url")) for name in own for each in _servers(settings).values())
+    used = [each.get("secret") for each in _servers(settings).values()]
+    items = [item for item in settings.slipway_secrets if isinstance(item, Mapping) and item.get("name") in used]
+    return {
+        "checked_first": settings.has_stack and not from_charts,
+        "secret_files": {item["name"]: str(item.get("file") or f"{waiting_dir}/{item['name']}") for item in items if "name" in item},
+    }
+
+
+def scrapers(environment: Environment) -> dict[str, list[str]]:
+    """Return the inputs that admit the reader of the metrics, unless their defaults do."""
+    settings = environment.settings
+    name = _namespace(settings) if settings.has_stack else environment.namespaces["observability"] if environment.observed else "observability"
+    return {} if name == "observability" else {f"{role}_scrape_namespaces": [name] for role in _SCRAPED}
+
+
+def mistakes(environment: Environment) -> Iterator[str]:
+    settings = environment.settings
+    if settings.has_stack and not settings.observability_prometheus:
+        yield "observability_provider is existing, which needs observability_prometheus: write it like {url: http://prometheus-operated.monitoring.svc:9090}"
+    if settings.has_stack and _namespace(settings) == environment.namespaces["observability"]:
+        yield f"observability_prometheus runs in the namespace {_namespace(settings)}, which Slipway needs for itself: set observability_namespace"
+    given = [item.get("name") for item in settings.slipway_secrets if isinstance(item, Mapping) and (item.get("own") or item.get("file"))]
+    for setting, name in ((setting, each.get("secret")) for setting, each in _servers(settings).items()):
+        if name and settings.secrets_provider == "aws":
+            yield f"{setting}.secret can't be read from AWS Secrets Manager: write secret_file, a private file with its value"
+        elif name and name not in given:  # not quoted, since it may be the password itself
+            yield f"{setting}.secret names no secret with a value of yours: add {{name: <that name>, own: true}} to slipway_secrets"

@@ -1,0 +1,203 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check the requirements of a run before anything is changed. Report all problems at once, each with a solution."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.ports import Listener, listener_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt
+
+GIB = 1024**3
+_TAGS_OF_ANSIBLE = ("all", "tagged", "untagged", "always", "never")
+
+
+@dataclass(frozen=True)
+class Request:
+    """The requirements of an environment on this machine. Sizes are in GiB; ``ports`` maps a TCP port to the setting that defines it.
+
+    ``files``: paths by setting, empty if unset; ``asked``: the tags of this run; ``tags``: all known tags; ``absent``: names of missing results of
+    earlier runs; ``elsewhere``: problems that other checks found, and ``warnings`` theirs.
+    """
+
+    environment: str
+    started: Started
+    settings: Mapping[str, Any] = field(default_factory=dict)
+    files: Mapping[str, str] = field(default_factory=dict)
+    root: bool = False
+    programs: Mapping[str, str] = field(default_factory=dict)
+    ports: Mapping[int, str] = field(default_factory=dict)
+    own_processes: str = ""
+    disk: Mapping[str, float] = field(default_factory=dict)
+    memory: float = 0.0
+    tags: Sequence[str] = ()
+    asked: Sequence[str] = ()
+    absent: Sequence[str] = ()
+    absent_because: str = ""
+    elsewhere: Sequence[str] = ()
+    warnings: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class Machine:
+    """The facts of a machine. Tests provide their own. ``without_debian`` returns the reason why it can't get Debian's packages, or nothing."""
+
+    uid: int
+    which: Callable[[str], str | None]
+    listener: Callable[[int], Listener | None]
+    free_disk: Callable[[Path], int]
+    available_memory: int
+    unreadable: Callable[[Path], str]
+    without_debian: Callable[[], str] = str
+
+
+@dataclass(frozen=True)
+class Result:
+    environment: str
+    changed: bool = False
+    warnings: Sequence[str] = ()
+
+
+def this_machine() -> Machine:
+    meminfo = Path("/proc/meminfo")  # only Linux has it, and only the embedded cluster asks for memory
+    memory = _available_memory(meminfo) if meminfo.exists() else 0
+    return Machine(os.geteuid(), shutil.which, listener_of, lambda path: shutil.disk_usage(path).free, memory, unreadable, _without_debian)
+
+
+def check(request: Request, machine: Machine) -> Result:
+    """Raise ``InvalidInput`` with a line for each problem, or return the result."""
+    findings = [
+        *_tags(request),
+        *_settings(request),
+        *_files(request, machine),
+        *_absent(request),
+        *_user(request, machine),
+        *_programs(request.programs, machine),
+        *_ports(request, machine),
+        *_disk(request.disk, machine),
+        *_memory(request.memory, machine),
+        *request.elsewhere,
+    ]
+    # The results can't be read for the same reason for which the account can't be checked.
+    findings = [each for each in findings if not any(each.endswith(f": {other}") for other in request.elsewhere)]
+    if findings:
+        head = "1 problem prevents" if len(findings) == 1 else f"{len(findings)} problems prevent"
+        message = f"{head} this run in environment {request.environment}:\n" + "\n".join(f"- {line}" for line in findings)
+        message += "".join(f"\n  next:  {step}" for step in _without_aws(request))
+        raise InvalidInput(message, findings=findings, warnings=request.warnings)
+    return Result(request.environment, warnings=request.warnings)
+
+
+def _without_aws(request: Request) -> Iterable[str]:
+    """Yield the next steps for a person without credentials. Only a checkout has `make`."""
+    if not any("found no credentials for AWS" in each for each in request.elsewhere):
+        return
+    started = request.started
+    yield "sign in to AWS, and run the same command again"
+    if (started.collection / "scripts/rehearse").is_file() and started.collection.resolve() == started.folder.resolve():
+        yield f"make rehearse ENV={request.environment}  # or run this environment on this machine, with a simulated AWS"
+        yield "make local-prod  # or, after make local, try promotions on the embedded cluster"
+    elif door := started.of("local").door():
+        yield f"{door} add-prod  # or, after {door} deploy, try promotions on the embedded cluster; make local-prod and make rehearse need Slipway's checkout"
+
+
+def _tags(request: Request) -> Iterable[str]:
+    for tag in request.asked:
+        if tag not in (*request.tags, *_TAGS_OF_ANSIBLE):
+            yield f"unknown tag {tag}: {did_you_mean(tag, request.tags)}"
+
+
+def _absent(request: Request) -> Iterable[str]:
+    if request.absent and request.absent_because:
+        yield request.absent_because
+    elif request.absent:
+        yield (
+            f"environment {request.environment} does not exist yet ({', '.join(request.absent)} of an earlier run is missing): "
+            f"create it first with: {request.started.command('site')}"
+        )
+
+
+def _settings(request: Request) -> Iterable[str]:
+    for name, value in request.settings.items():
+        if value is None or value == "":
+            yield f"{name} is not set: set it in {request.started.settings()}"
+
+
+def _files(request: Request, machine: Machine) -> Iterable[str]:
+    for name, path in request.files.items():
+        if path and (trouble := machine.unreadable(Path(path))):
+            yield f"{name} names {path}, which can't be read ({trouble}): correct it in {request.started.settings()}"
+
+
+def _user(request: Request, machine: Machine) -> Iterable[str]:
+    if request.root and machine.uid != 0:
+        yield "this user is not root, but building images and the embedded cluster's nodes requires root: run it again as root (sudo -i)"
+
+
+def _programs(programs: Mapping[str, str], machine: Machine) -> Iterable[str]:
+    missing = {program: package for program, package in programs.items() if machine.which(program) is None}
+    if missing:
+        # Without --no-remove, apt resolves a conflict by removing packages, such as Docker's.
+        install = "install with: apt-get install --no-remove" if machine.which("apt-get") else "their packages in Debian are:"
+        yield f"not installed: {', '.join(sorted(missing))}; {install} {' '.join(sorted(set(missing.values())))}"
+    if "mmdebstrap" in programs and (trouble := machine.without_debian()):
+        yield trouble
+
+
+def _ports(request: Request, machine: Machine) -> Iterable[str]:
+    for port, setting in sorted(request.ports.items()):
+        listener = machine.listener(port)
+        if listener is None or (request.own_processes and request.own_processes in listener.command):
+            continue
+        # A user who can't see the process may be unable to tell it from our own. Root is required anyway, and will see it.
+        if listener.pid or not (request.root and machine.uid != 0):
+            yield f"port {port} ({setting}) is in use by {listener}: stop it, or choose another port with {setting}"
+
+
+def _disk(disk: Mapping[str, float], machine: Machine) -> Iterable[str]:
+    for path, needed in disk.items():
+        free = machine.free_disk(_existing(Path(path))) / GIB
+        if free < needed:
+            yield f"{path} has {free:.1f} GiB free, but {needed:g} GiB are needed: free some space, or set XDG_CACHE_HOME and XDG_DATA_HOME to a larger disk"
+
+
+def _memory(needed: float, machine: Machine) -> Iterable[str]:
+    available = machine.available_memory / GIB
+    if available < needed:
+        yield f"{available:.1f} GiB of memory are available, but {needed:g} GiB are needed: stop other programs, or remove nodes from kind_nodes"
+
+
+def unreadable(path: Path) -> str:
+    """Return the system's reason why a file can't be read, or ""."""
+    try:
+        with path.open("rb") as file:
+            file.read(1)
+    except OSError as error:
+        return error.strerror or str(error)
+    return ""
+
+
+def _without_debian() -> str:
+    try:
+        apt.find_mirror()
+    except SlipwayError as error:
+        return error.message
+    return ""
+
+
+def _existing(path: Path) -> Path:
+    return next(p for p in (path, *path.parents) if p.exists())
+
+
+def _available_memory(meminfo: Path) -> int:
+    rows: Sequence[str] = meminfo.read_text().splitlines()
+    return next(int(row.split()[1]) * 1024 for row in rows if row.startswith("MemAvailable:"))

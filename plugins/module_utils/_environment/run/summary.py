@@ -1,0 +1,108 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The summary of a run: lines for a terminal, and a JSON document for programs."""
+
+from __future__ import annotations
+
+import itertools
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import files, stored, table
+
+FORMAT = stored.Format("summary")
+
+
+@dataclass(frozen=True)
+class Stage:
+    """A part of the run and its duration in seconds."""
+
+    name: str
+    seconds: float
+
+
+@dataclass(frozen=True)
+class Service:
+    """A running service: its URL (empty without a route) and its image with digest."""
+
+    name: str
+    url: str
+    image: str
+    digest: str
+
+
+@dataclass(frozen=True)
+class Summary:
+    """The content of ``summary.json``. ``notes`` are limitations that the reader must know."""
+
+    environment: str
+    url: str
+    ca_file: str
+    kubeconfig: str
+    namespace: str
+    services: tuple[Service, ...]
+    versions: Mapping[str, str]
+    stages: tuple[Stage, ...]
+    notes: tuple[str, ...] = ()
+    next_steps: tuple[str, ...] = field(default=())
+
+
+def services_of(released: Mapping[str, Mapping[str, Any]]) -> tuple[Service, ...]:
+    """Convert a release result (``{name: {"url", "image", ...}}``, images with digest). Services with a URL come first."""
+    found = (Service(name, str(of.get("url") or ""), of["image"], of["image"].partition("@")[2]) for name, of in released.items())
+    return tuple(sorted(found, key=lambda service: service.url == ""))
+
+
+def first_url(services: Sequence[Service]) -> str:
+    """Return the URL to open first, or "" if no service has a route."""
+    return next((service.url for service in services if service.url), "")
+
+
+def stages_of(marks: Sequence[Mapping[str, Any]], finished: float) -> tuple[Stage, ...]:
+    """Compute the durations of stages from their start times (``{"name", "started"}``, seconds since the epoch)."""
+    moments = [*(float(mark["started"]) for mark in marks), finished]
+    return tuple(Stage(str(mark["name"]), round(end - start, 1)) for mark, (start, end) in zip(marks, itertools.pairwise(moments), strict=True))
+
+
+def headline(environment: str, url: str, check_mode: bool) -> str:
+    if check_mode:
+        return f"nothing was changed: a run without --check creates or updates {environment}" + (f"; its address is {url}" if url else "")
+    return f"{environment} is available at {url}" if url else f"{environment} is running; no service has a route"
+
+
+def brief(image: str) -> str:
+    """Shorten the digest of an image."""
+    name, at, digest = image.partition("@sha256:")
+    return f"{name}{at}{digest[:12]}…" if digest else name
+
+
+def lines(summary: Summary, check_mode: bool = False) -> list[str]:
+    """Format the summary for a terminal. In check mode, the environment may not exist yet."""
+    first = headline(summary.environment, summary.url, check_mode)
+    if check_mode:
+        return ["", first, ""]
+    total = sum(stage.seconds for stage in summary.stages)
+    steps = " · ".join(f"{stage.name} {stage.seconds:.1f} s" for stage in summary.stages)
+    return [
+        "",
+        first,
+        "",
+        *(f"  {line}" for line in table.lines((), [(service.name, service.url, service.image) for service in summary.services])),
+        "",
+        f"  certificate authority  {summary.ca_file}",
+        f"  kubeconfig             {summary.kubeconfig}",
+        f"  versions               {', '.join(f'{name} {version}' for name, version in summary.versions.items())}",
+        f"  took                   {total:.1f} s ({steps})",
+        *(f"  note                   {note}" for note in summary.notes),
+        "",
+        *(f"  try: {step}" for step in summary.next_steps),
+        "",
+    ]
+
+
+def write(summary: Summary, path: Path) -> None:
+    """Write the JSON document atomically, so that nobody reads an incomplete file."""
+    files.write(path, json.dumps({stored.FIELD: FORMAT.version, **asdict(summary)}, indent=2) + "\n")

@@ -1,0 +1,101 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The modules ``preflight``, ``results``, ``results_info`` and ``summary``."""
+
+from __future__ import annotations
+
+import os
+import time
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base import lock as _lock
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import identity
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Judge, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import preflight as checks
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results as kept
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import guest, state
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+
+
+@dataclass(frozen=True)
+class Summarized:
+    summary: summaries.Summary
+    changed: bool = False
+
+
+def preflight(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started, judge: Judge = Verdict) -> checks.Result:
+    del params["roles"]  # for the judge
+    lock, directory, aws = params.pop("lock"), params.pop("directory"), params.pop("aws")
+    ports = {int(port): str(setting) for port, setting in params.pop("ports").items()}
+    disk = {str(path): float(size) for path, size in params.pop("disk").items()}
+    wrong = [each["otherwise"] for each in params.pop("checks") if not each["that"]]
+    verdict = judge(wrong) if params.pop("inventory") else Verdict(wrong)
+    meant = aws and aws["account_id"] and aws["region"]
+    found = _elsewhere(params["environment"], aws, progress) if meant and not verdict.mistakes else verdict.mistakes
+    request = checks.Request(**params, started=started, ports=ports, disk=disk, elsewhere=found, warnings=verdict.warnings)
+    result = checks.check(request, checks.this_machine())
+    if lock and not check_mode:
+        # The parent of this worker is ansible-playbook: the lock ends with it.
+        _lock.take(Path(lock), os.getppid(), f"environment {params['environment']}")
+    if not directory or (Path(directory) / files.GITIGNORE).exists():
+        return result
+    if not check_mode:
+        files.make_state_folder(Path(directory))
+    return replace(result, changed=True)
+
+
+def _elsewhere(environment: str, aws: dict[str, Any], progress: Progress) -> list[str]:
+    kubeconfig = Path(aws["kubeconfig"]) if aws["kubeconfig"] else None
+    return identity.findings(connect(aws, progress), identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig))
+
+
+def results(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Kept:
+    home = Home.of(params["home"]) if params["home"] and not check_mode else None
+    if params["state"] == "absent":
+        return kept.Kept(state.forget(home) if home else [])
+    borrowed = guest.BORROWED if params["home"] and Home.of(params["home"]).host else ()
+    done = kept.keep(Path(params["directory"]), {name: value for name, value in params["values"].items() if name not in borrowed}, check_mode)
+    return replace(done, warnings=state.save(home, done.names)) if home else done
+
+
+def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Found:
+    """Return stored results as data. ``include_vars`` would evaluate them as templates, although they may contain foreign text."""
+    if not params["home"]:
+        return kept.find(Path(params["directory"]))
+    home = Home.of(params["home"])
+    fetched = state.fetch(home)
+    if fetched.asleep and params["wake"]:
+        raise Busy(f"{home.environment} is {printable(fetched.asleep)}, and this run does not wake it. Run this first: {params['wake']}", **NOT_YET)
+    if fetched.asleep:
+        progress(f"{home.environment} is {printable(fetched.asleep)}")
+    found = kept.find(Path(params["directory"]))
+    found = replace(found, warnings=(*fetched.warnings, *found.warnings), unknown=fetched.unknown, elsewhere=fetched.elsewhere, asleep=fetched.asleep)
+    return _as_guest(found, home) if home.host else replace(found, settings=guest.settings_of_host(found.results))
+
+
+def _as_guest(found: kept.Found, home: Home) -> kept.Found:
+    if borrowed := guest.borrowed(home.environment, kept.find(home.of_host().state_dir / "results").results):
+        return replace(found, results=found.results | borrowed)
+    absent = f"environment {home.environment} does not exist yet; to add it to the cluster of {home.host}, run: ./slipway {home.host} add-prod"
+    return replace(found, results={}, unknown=found.unknown or absent)
+
+
+def summary(params: dict[str, Any], check_mode: bool, progress: Progress) -> Summarized:
+    path = Path(params.pop("path"))
+    stages = summaries.stages_of(params.pop("stages"), time.time())
+    services = summaries.services_of(params.pop("services"))
+    params |= {name: tuple(params[name]) for name in ("notes", "next_steps")}
+    made = summaries.Summary(**params, url=summaries.first_url(services), services=services, stages=stages)
+    if not check_mode:
+        summaries.write(made, path)
+    for line in summaries.lines(made, check_mode):
+        progress(line)
+    return Summarized(made)

@@ -1,0 +1,97 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``project``."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import files as _files
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import names, reservation, trust
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import LAST, File, files
+
+
+@dataclass(frozen=True)
+class Result:
+    """``files``: those that were written, or would be in check mode. ``kept``: files that were there with another content."""
+
+    path: str
+    files: list[str]
+    kept: list[str]
+    diff: list[dict[str, str]] = field(default_factory=list)
+
+    @property
+    def changed(self) -> bool:
+        return bool(self.files)
+
+
+def project(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Result:
+    """Write the files that are missing. Never change one that exists, and write nothing into a folder that has a project."""
+    if not params["path"]:
+        raise InvalidInput("name the folder of the project, such as -e path=shop")
+    folder = (started.folder / params["path"]).resolve()
+    if os.path.lexists(folder / LAST):
+        progress(f"{folder} already has a project (its {LAST}), so nothing is written")
+        return Result(str(folder), [], [])
+    repository = trust.read(params)
+    name = names.check(params["service"] or folder.name, bool(params["service"]))
+    wanted = trust.filled(files(started.collection, name), repository)
+    if blocked := next(_blocked(folder, wanted), None):
+        raise InvalidInput(f"{blocked} is a file, and the project needs a folder there: rename it, or choose another path", path=str(blocked))
+    wanted = reservation.filled(wanted, name, reservation.choose(folder, reserve=not check_mode))
+    missing = [file for file in wanted if not os.path.lexists(folder / file.path)]
+    kept = [file.path for file in wanted if file not in missing and not _same(folder / file.path, file)]
+    if not check_mode:
+        write(folder, missing)
+    for line in (*trust.notes(repository), *_lines(folder, started, kept, check_mode)):
+        progress(line)
+    return Result(str(folder), [file.path for file in missing], kept, [diff(file) for file in missing])
+
+
+def _blocked(folder: Path, wanted: Sequence[File]) -> Iterator[Path]:
+    """Yield the files that are in the way of a folder."""
+    for file in wanted:
+        yield from (above for above in (folder / file.path).parents if os.path.lexists(above) and not above.is_dir())
+
+
+def _same(path: Path, file: File) -> bool:
+    if file.link or path.is_symlink():
+        return file.link and path.is_symlink() and str(path.readlink()) == file.text
+    return path.is_file() and path.read_bytes() == file.text.encode()
+
+
+def write(folder: Path, missing: Sequence[File]) -> None:
+    try:
+        for file in missing:
+            path = folder / file.path
+            path.parent.mkdir(parents=True, exist_ok=True)
+            if file.link:
+                path.symlink_to(file.text)
+            else:
+                _files.write(path, file.text, file.mode)
+    except OSError as error:
+        raise InvalidInput(f"{error.filename or folder} can't be written: {error.strerror}; correct that, and run the same command again") from error
+
+
+def diff(file: File) -> dict[str, str]:
+    return {"before_header": file.path, "after_header": file.path, "before": "", "after": f"-> {file.text}\n" if file.link else file.text}
+
+
+def _lines(folder: Path, started: Started, kept: Sequence[str], check_mode: bool) -> Iterator[str]:
+    """Yield what the user should know and type next."""
+    if kept:
+        yield f"kept as they were: {', '.join(kept)}"
+    if not check_mode:
+        yield f"{folder} has a new project. Next:"
+        if folder != started.folder.resolve():
+            yield f"  cd {shlex.quote(os.path.relpath(folder, started.folder))}"
+        yield "  pip install --requirement requirements.txt"
+        yield "  ./slipway local deploy"

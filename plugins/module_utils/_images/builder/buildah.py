@@ -1,0 +1,236 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Build an image from a Containerfile with buildah(1), so that the same source and bases give the same bytes.
+
+buildah writes the time of the build into its layers, so they are packed again. Layers of the base stay as they are, so that a registry and
+a node store them once.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import time
+from collections import deque
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, config_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.tls import Certificates
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, machine
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import packed as packed_layers
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import Translated
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy
+
+_DEADLINE = 1800.0
+_STEP = re.compile(r"(?:\[\d+/\d+\] )?STEP (\d+)/(\d+): (.*)")
+_DISK_NEEDED = 1 << 30
+_SHOWN_LINES = 20
+_KEPT = "localhost/slipway-kept"
+
+
+@dataclass(frozen=True)
+class Access:
+    """The credentials and certificates with which buildah pulls bases from the registry. ``credential`` is called if there is no ``auth_file``.
+
+    Without ``certificates``, buildah reads ``certs.d`` itself.
+    """
+
+    host: str
+    certificates: Certificates | None
+    auth_file: Path | None
+    credential: Callable[[], Credential | None] = lambda: None
+
+
+@dataclass(frozen=True)
+class Recipe:
+    """The inputs of a build. ``stage`` is the stage to build, or empty for the last; ``bases`` become build arguments.
+
+    ``base_layers`` are the compressed layers of the bases by their ``diff_id``. ``cache`` keeps layers for the next build.
+    """
+
+    name: str
+    source: Source
+    containerfile: str
+    stage: str
+    bases: Mapping[str, str]
+    arguments: Mapping[str, str]
+    base_layers: Mapping[str, Descriptor]
+    cache: Path
+
+
+def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str, str], annotated: Mapping[str, str], on_step: Callable[[str], None]) -> Layout:
+    """Build into ``folder`` and return the layout. It names the layers of the base, but their bytes stay in the registry.
+
+    ``folder/raw`` contains the image as buildah built it, with all layers, for the SBOM scan.
+    """
+    free = shutil.disk_usage(folder).free
+    if free < _DISK_NEEDED:
+        raise InvalidInput(f"{folder} has {free >> 20} MiB free, but building {recipe.name} needs {_DISK_NEEDED >> 20} MiB; free some space", free=free)
+    context = folder / "context"
+    context.mkdir()
+    copy(recipe.source, context)
+    image = _buildah_build(recipe, folder, context, access, environment, on_step)
+    return _repack(export.to_layout(image, folder / "raw", recipe.cache, environment), Layout.create(folder / "layout"), recipe, annotated)
+
+
+def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, environment: Mapping[str, str], on_step: Callable[[str], None]) -> str:
+    identity = folder / "image-id"
+    translated, file = _translated(recipe, folder, context)
+    argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={'docker' if translated.shell else 'oci'}"]
+    argv += ["--layers", "--force-rm", "--identity-label=false"]
+    argv += [f"--timestamp={recipe.source.epoch}", f"--iidfile={identity}", f"--secret=id=pip,src={_pip_conf(folder, translated)}"]
+    if translated.files:
+        argv.append(f"--build-context={containerfile.FILES}={folder / containerfile.FILES}")
+    # The copied context contains no ignored files.
+    argv.append("--ignorefile=/dev/null")
+    given = folder / "auth.json"
+    argv += _registry_options(access, folder, given)
+    bundle = machine.bundle()
+    if bundle:
+        argv.append(f"--volume={bundle}:{machine.BUNDLE_INSIDE}:ro")
+    arguments = {**recipe.bases, **recipe.arguments}
+    argv += [f"--build-arg={name}={value}" for name, value in sorted(arguments.items())]
+    shown = _Output(recipe.name, on_step)
+
+    def built(stage: str, *options: str) -> str:
+        # buildah prints its steps to standard output, and their commands print to both.
+        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, f"--file={file}", *([f"--target={stage}"] if stage else []), *options, str(context)]
+        command.run(merged, deadline=_DEADLINE, env=environment, on_line=shown.take, log=folder / "build.log")
+        return identity.read_text().strip()
+
+    try:
+        if foundation := containerfile.foundation(translated.text, recipe.stage, arguments):
+            shorter = foundation.replaced_by(_kept_image(foundation, built, environment))
+            file = folder / "Containerfile"
+            file.write_text(shorter, errors="surrogateescape")
+        return built(recipe.stage)
+    except CommandFailed as error:
+        last = list(shown.lines)
+        line = translated.line_of(shown.step.partition(": ")[2])
+        place = f" ({recipe.containerfile}, line {line})" if line else ""
+        message = f"building {recipe.name} failed at {shown.step or 'its start'}{place}\n" + "\n".join(last)
+        raise CommandFailed(message, step=shown.step, last_lines=last, status=error.facts.get("status")) from None
+    finally:
+        given.unlink(missing_ok=True)
+
+
+def _pip_conf(folder: Path, translated: Translated) -> Path:
+    settings = folder / "pip.conf"
+    settings.touch(mode=0o600)
+    if "secret" in translated.text:  # pip takes half a second to start
+        settings.write_text(machine.pip_conf(machine.read_pip_settings()))
+    return settings
+
+
+def _kept_image(foundation: containerfile.Foundation, built: Callable[..., str], environment: Mapping[str, str]) -> str:
+    """Return the ID of the stage's image, and build it if its inputs are new. ``built`` builds a stage, with more options.
+
+    buildah finds a cached ``COPY --from`` only by copying all files again, which takes seconds for a service's packages. Their stage's ID says the same.
+    """
+    inputs = {"base": foundation.base, "text": ascii(foundation.text), **{f"stage {name}": built(name) for name in foundation.sources}}
+    name = f"{_KEPT}:{build_cache.key_of(inputs)}"
+    ask = [command.find("buildah", "buildah"), "inspect", "--type=image", "--format={{.FromImageID}}", name]
+    try:
+        return command.run(ask, deadline=_DEADLINE, env=environment).stdout.strip()
+    except CommandFailed:
+        return built(foundation.name, f"--tag={name}").removeprefix("sha256:")
+
+
+def _registry_options(access: Access, folder: Path, given: Path) -> list[str]:
+    """Return the options for credentials and certificates. ``given``: the credentials file to write if there is none yet."""
+    auth_file = access.auth_file or _kept(access, given)
+    options = [f"--authfile={auth_file}"] if auth_file else []
+    if access.certificates:
+        # This folder replaces certs.d. It has links, so that the key is not copied.
+        certificates, identity = folder / "certificates", access.certificates.identity
+        certificates.mkdir()
+        files = {f"{number}.crt": file for number, file in enumerate(access.certificates.authorities)}
+        for name, file in (files | ({"client.cert": identity.certificate, "client.key": identity.key} if identity else {})).items():
+            (certificates / name).symlink_to(file.absolute())
+        options.append(f"--cert-dir={certificates}")
+    return options
+
+
+def _translated(recipe: Recipe, folder: Path, context: Path) -> tuple[Translated, Path]:
+    """Translate the Containerfile for buildah. Write the result and its files outside of the context, so that ``COPY .`` does not copy them."""
+    original = context / recipe.containerfile
+    text = original.read_text(errors="surrogateescape")
+    translated = containerfile.translate(text, recipe.containerfile)
+    for path, content in translated.files.items():
+        file = folder / containerfile.FILES / path
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(content, errors="surrogateescape")
+        os.utime(file, (recipe.source.epoch, recipe.source.epoch))
+    if translated.text == text:
+        return translated, original
+    written = folder / "Containerfile"
+    written.write_text(translated.text, errors="surrogateescape")
+    return translated, written
+
+
+def _kept(access: Access, path: Path) -> Path | None:
+    """Write buildah's credentials file from the credential of the registry's provider (ECR). Return None if there is none."""
+    credential = access.credential()
+    if credential is None:
+        return None
+    path.touch(mode=0o600)
+    path.write_text(config_json({access.host: credential}))
+    return path
+
+
+class _Output:
+    """Collects the output of a build: the current step and the last lines."""
+
+    def __init__(self, name: str, on_step: Callable[[str], None]) -> None:
+        self._name, self._on_step = name, on_step
+        self.step = ""
+        self.lines: deque[str] = deque(maxlen=_SHOWN_LINES)
+
+    def take(self, line: str) -> None:
+        self.lines.append(line)
+        match = _STEP.match(line)
+        if match:
+            self.step = f"STEP {match[1]}/{match[2]}: {match[3]}"
+            self._on_step(Passing(f"image {self._name}: {self.step[:120]}"))
+
+
+def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str, str]) -> Layout:
+    manifest = raw.manifest()
+    config = raw.read_json(Descriptor.from_json(manifest["config"]).digest)
+    layers: list[Descriptor] = []
+    diff_ids: list[str] = []
+    for old, diff_id in zip(manifest["layers"], config["rootfs"]["diff_ids"], strict=True):
+        known = recipe.base_layers.get(diff_id)
+        if known is not None:
+            layers.append(known)
+            diff_ids.append(diff_id)
+            continue
+        packed, new_id = packed_layers.ensure(recipe.cache, raw.blob(Descriptor.from_json(old).digest), diff_id, recipe.source.epoch)
+        link = layout.path / "layer"
+        link.hardlink_to(packed)
+        layers.append(layout.add_file(link, names.LAYER))
+        diff_ids.append(new_id)
+    layout.add_image(_config(config, diff_ids, recipe.source.epoch), layers, annotated)
+    return layout
+
+
+def _config(old: Mapping[str, Any], diff_ids: list[str], epoch: int) -> dict[str, Any]:
+    """Return buildah's configuration with the new layers, and with the commit's time instead of the build's."""
+    created = timestamp(epoch)
+    steps = [{**{k: v for k, v in step.items() if k in ("created_by", "empty_layer")}, "created": created} for step in old.get("history", [])]
+    kept = {key: old[key] for key in ("architecture", "os", "config") if key in old}
+    return {**kept, "created": created, "rootfs": {"type": "layers", "diff_ids": diff_ids}, "history": steps}
+
+
+def timestamp(epoch: int) -> str:
+    """Format a time as in RFC 3339, in UTC."""
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(epoch))

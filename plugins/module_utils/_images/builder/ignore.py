@@ -1,0 +1,114 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Apply a ``.containerignore`` (containerignore(5); patterns are those of Go's ``filepath.Match``, and ``**``).
+
+Slipway evaluates the file itself instead of leaving it to the builder, so that the image's name depends on exactly the files of the build.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document import invisible
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import IGNORE, read_text
+
+# In buildah(1)'s order: the first file that exists counts.
+_NAMES = (".containerignore", ".dockerignore")
+_UNKNOWN = re.compile("[\0\udc80-\udcff]")  # bytes that are no text; `>>` of PowerShell adds UTF-16, with its zeros, to any file
+_TOKEN = re.compile(r"(?P<folders>\*\*/)|(?P<all>\*\*)|(?P<some>\*)|(?P<one>\?)|(?P<set>\[\^?\]?[^\]]*\])|\\(?P<escaped>.)|(?P<plain>.)", re.DOTALL)
+
+
+@dataclass(frozen=True)
+class Rule:
+    """A line. ``keeps``: include matching paths again that an earlier line ignores; otherwise ignore them.
+
+    ``tokens``: kind and text of each part of the pattern. The kinds are the groups of ``_TOKEN``.
+    """
+
+    tokens: tuple[tuple[str, str], ...]
+    keeps: bool
+
+
+def read(folder: Path) -> tuple[Rule, ...]:
+    """Read the rules of a folder; none if it has no such file. Raise ``OSError`` or ``InvalidInput`` if the file can't be read."""
+    file = next((folder / name for name in _NAMES if (folder / name).is_file()), None)
+    try:
+        lines = read_text(file, IGNORE, "surrogateescape").split("\n") if file else []
+    except UnicodeDecodeError as error:  # UTF-16, to which a line in UTF-8 was added
+        lines = (error.object[: error.start].decode(error.encoding, "replace") + "\0").split("\n")
+    for number, line in enumerate(lines, 1):
+        if _UNKNOWN.search(line) and not line.lstrip().startswith("#"):
+            raise InvalidInput(f"{file}:{number}: is neither UTF-8 nor UTF-16 text, so it is unclear which files are left out; save the file as UTF-8")
+    return parse(lines)
+
+
+def parse(lines: Sequence[str]) -> tuple[Rule, ...]:
+    rules = []
+    # A line with invisible characters also means what people see in it.
+    for line in (each for raw in lines for each in dict.fromkeys((raw.strip(), invisible.as_seen(raw).strip()))):
+        if not line or line.startswith("#"):
+            continue
+        keeps = line.startswith("!")
+        path = posixpath.normpath(line[keeps:].strip()).lstrip("/")
+        if path not in ("", "."):
+            rules.append(Rule(tuple(_token(match) for match in _TOKEN.finditer(path)), keeps))
+    return tuple(rules)
+
+
+def ignored(rules: Sequence[Rule], path: str) -> bool:
+    """Tell whether a file is ignored. The last rule that matches it or a folder above it decides."""
+    places = _Places(path)
+    return next((not rule.keeps for rule in reversed(rules) if places.fit(rule)), False)
+
+
+class _Places:
+    """Matches patterns against a path. A set of positions in the path is a number: bit 3 is the position after three characters.
+
+    All positions that a pattern can have reached are followed at once. A regular expression would try them one by one, which takes exponential
+    time for a line such as ``*a*a*a*a*a*a*a*a*b``.
+    """
+
+    def __init__(self, path: str) -> None:
+        self._path = path
+        self._before: dict[tuple[str, str], int] = {}
+        self._whole = (1 << len(path) + 1) - 1
+        self._slashes = self._of("plain", "/")
+        self._names = self._whole >> 1 & ~self._slashes
+        self._ends = self._slashes | 1 << len(path)  # the end of a folder above the file, or of the file
+
+    def fit(self, rule: Rule) -> bool:
+        reached = 1
+        for kind, text in rule.tokens:
+            if not reached:
+                return False
+            onward = self._whole & -(reached & -reached)  # the first reached position and all after it
+            if kind == "all":
+                reached = onward
+            elif kind == "folders":
+                reached |= (onward & self._slashes) << 1
+            elif kind == "some":  # the addition carries each position to the end of its path component
+                reached |= ((reached & self._names) + self._names) ^ self._names
+            else:
+                reached = (reached & self._of(kind, text)) << 1
+        return bool(reached & self._ends)
+
+    def _of(self, kind: str, text: str) -> int:
+        """Return the positions before each character that the token matches."""
+        if kind == "one":
+            return self._names
+        if (kind, text) not in self._before:
+            fits = re.compile(text).match if kind == "set" else text.__eq__
+            self._before[kind, text] = sum(1 << place for place, character in enumerate(self._path) if fits(character))
+        return self._before[kind, text]
+
+
+def _token(match: re.Match[str]) -> tuple[str, str]:
+    kind, text = match.lastgroup or "plain", match.group()
+    if kind == "set":
+        return kind, text.replace("\\", "\\\\").replace("[^]", r"[^\]").replace("[]", r"[\]")
+    return ("plain", match["escaped"]) if kind == "escaped" else (kind, text)

@@ -1,0 +1,310 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ensure that the registry has an image of every service. Build only those that are missing.
+
+Each image is labelled with a key over all its inputs. An image with the wanted key is reused, whoever built it. A tag never moves: if
+``sha-<commit>`` belongs to an image of the same source on other bases, the new image gets ``sha-<commit>-<key>``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from functools import partial
+from io import BytesIO
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import REFUSED
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, names, referrers, tagging, tls
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_repository
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import buildah, sbom, source
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.catalog import registry_files
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.workspace import workspace
+
+_PARALLEL = 2
+# Part of every key: increase it when the same input would give other bytes.
+_RECIPE = "1"
+
+
+@dataclass(frozen=True)
+class Service:
+    """A service with its options of ``image_build``."""
+
+    name: str
+    source: Path
+    containerfile: str
+    stage: str
+    repository: str
+    arguments: Mapping[str, str]
+    licenses: str
+    migration_files: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class Request:
+    """The services to build. ``bases`` are build arguments whose values are references by digest."""
+
+    services: Sequence[Service]
+    bases: Mapping[str, str]
+    registry: Registry
+    access: buildah.Access
+    environment: Callable[[], Mapping[str, str]]
+    cache: Path
+    check_mode: bool = False
+    progress: Callable[[str], None] = print
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """A requested image: its source, its key, and its possible tags in order of preference. ``migration``: as in ``Image``."""
+
+    service: Service
+    source: source.Source
+    key: str
+    migration: str = ""
+
+    @property
+    def tags(self) -> tuple[str, str]:
+        return self.source.tag, f"{self.source.tag}-{self.key[:8]}"
+
+
+# A valid digest that no known content has, so that check mode can plan the steps that follow.
+UNKNOWN = Digest("sha256", "0" * 64)
+
+
+@dataclass(frozen=True)
+class Image:
+    """An image of a service. In check mode its digest is ``UNKNOWN`` if it is not built yet. ``migration``: the digest of its migration's files."""
+
+    reference: str
+    tag: str
+    digest: str
+    revision: str
+    dirty: bool
+    sbom: str
+    migration: str = ""
+
+
+@dataclass(frozen=True)
+class Result:
+    """Images by service, and the services whose image this run built (in check mode: would build)."""
+
+    images: dict[str, Image]
+    built: list[str]
+    diff: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def changed(self) -> bool:
+        return bool(self.built)
+
+
+def ensure(request: Request) -> Result:
+    """Ensure that the registry has an image of every service. Run two builds at a time."""
+    wanted = [_inspect(request, service) for service in request.services]
+    with request.registry, ThreadPoolExecutor(_PARALLEL) as pool:
+        ensured = list(pool.map(lambda one: _ensure_one(request, one), wanted))
+    images = {one.service.name: image for one, (image, _) in zip(wanted, ensured, strict=True)}
+    built = [one.service.name for one, (_, was_built) in zip(wanted, ensured, strict=True) if was_built]
+    return Result(images, built, {"before": "", "after": "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)})
+
+
+def _inspect(request: Request, service: Service) -> Wanted:
+    """Inspect the source of a service. Reject invalid ones before the first build starts."""
+    check_repository(service.repository)
+    if not (service.source / service.containerfile).is_file():
+        raise InvalidInput(f"{service.name} has no {service.source / service.containerfile}: create it, or set containerfile", service=service.name)
+    found = source.identify(service.source, service.containerfile)
+    if found.dirty:
+        state = "has uncommitted changes" if found.revision else "was never committed"
+        request.progress(f"image {service.name}: {service.source} {state}, so the tag is derived from its content: {found.tag}")
+    inputs = {
+        "recipe": _RECIPE,
+        "content": found.content,
+        "revision": found.revision,
+        "url": found.url,
+        "containerfile": service.containerfile,
+        "licenses": service.licenses,
+        **({"stage": service.stage} if service.stage else {}),
+        **{f"argument {name}": value for name, value in service.arguments.items()},
+        # Use the digest only, so that the same base in another registry gives the same image.
+        **{f"base {name}": _base_digest(request, name, value) for name, value in request.bases.items()},
+    }
+    return Wanted(service, found, build_cache.key_of(inputs), _migration(service, found))
+
+
+def _migration(service: Service, found: source.Source) -> str:
+    """Hash the files of the migration, and the recipe, which decides what its command does with them."""
+    matched = {pattern: source.matching(found, pattern) for pattern in service.migration_files}
+    if missing := [printable(pattern) for pattern, files in matched.items() if not files]:
+        raise InvalidInput(
+            f"{service.name}: metadata.slipway.migrate.files: no file of the build matches {', '.join(missing)}; "
+            f"write paths below {service.source} that neither git nor .containerignore ignores",
+            service=service.name,
+        )
+    if not matched:
+        return ""
+    content = source.content_of(found, [service.containerfile, *(name for files in matched.values() for name in files)])
+    return build_cache.key_of({"content": content, "stage": service.stage, **{f"argument {name}": value for name, value in service.arguments.items()}})
+
+
+def _base_digest(request: Request, name: str, text: str) -> str:
+    # In check mode on an empty environment the bases do not exist yet, and neither does an image based on them.
+    return "" if request.check_mode and not text else str(_pinned(name, text).digest)
+
+
+def _pinned(name: str, text: str) -> Reference:
+    reference = Reference.parse(text)
+    if reference.digest is None:
+        raise InvalidInput(f"the base {name} is {text!r}, which can change: use its digest, as in registry/repository@sha256:...")
+    return reference
+
+
+def _ensure_one(request: Request, wanted: Wanted) -> tuple[Image, bool]:
+    """Return the image, and whether it had to be built."""
+    repository = wanted.service.repository
+    try:
+        existing, tag = _find(request.registry, wanted)
+    except Unreachable as error:
+        if not request.check_mode:
+            raise
+        # Nothing listens before the first run has started the registry.
+        said = "counts as new, because the registry is not running yet" if error.message.endswith(REFUSED) else error.message
+        request.progress(f"image {wanted.service.name}: {said}")
+        existing, tag = None, wanted.tags[0]
+    if existing is not None:
+        attached = referrers.referrers(request.registry, repository, existing.digest, names.SPDX)
+        if attached or request.check_mode:
+            return _image(request, wanted, tag, existing.digest, str(attached[0].digest) if attached else ""), False
+    if request.check_mode:
+        if absence := request.registry.absence(repository):
+            request.progress(f"image {wanted.service.name}: {absence}")
+        return _image(request, wanted, tag, None), True
+    with workspace(request.cache, request.environment) as folder:
+        return _build_and_push(request, wanted, tag, folder), True
+
+
+def _find(registry: Registry, wanted: Wanted) -> tuple[Manifest | None, str]:
+    """Return the image with the wanted key and its tag, or None and the first free tag."""
+    free = ""
+    for tag in wanted.tags:
+        found = registry.find(wanted.service.repository, tag)
+        if found is not None and found.annotations.get(names.INPUTS) == wanted.key:
+            return found, tag
+        if found is None and not free:
+            free = tag
+    if not free:
+        raise Conflict(f"the tags {' and '.join(wanted.tags)} of {wanted.service.repository} belong to other images; remove one", tags=list(wanted.tags))
+    return None, free
+
+
+def _build_and_push(request: Request, wanted: Wanted, tag: str, folder: Path) -> Image:
+    repository, registry = wanted.service.repository, request.registry
+    base_layers, origins = _base_layers(request)
+    recipe = buildah.Recipe(
+        wanted.service.name,
+        wanted.source,
+        wanted.service.containerfile,
+        wanted.service.stage,
+        request.bases,
+        wanted.service.arguments,
+        base_layers,
+        request.cache,
+    )
+    layout = buildah.build(recipe, folder, request.access, request.environment(), _annotations(request, wanted), request.progress)
+    root = layout.root
+    request.progress(Passing(f"image {wanted.service.name}: creating the SBOM"))
+    syft = fetch.program("syft", request.cache, Ticker(request.progress))
+    document = sbom.scan(Layout(folder / "raw"), wanted.service.name, str(root.digest), buildah.timestamp(wanted.source.epoch), request.cache, syft)
+    request.progress(Passing(f"image {wanted.service.name}: pushing {tag}"))
+    push_layout(registry, layout, repository, origins=origins)
+    attached = referrers.attach(registry, repository, root, referrers.Artifact(names.SPDX, document, sbom.MARK))
+    # Write the tag last: others look for it, so everything that belongs to the image must exist.
+    tagging.put(registry, repository, tag, layout.blob(root.digest).read_bytes(), root.media_type)
+    return _image(request, wanted, tag, root.digest, str(attached.digest))
+
+
+def _base_layers(request: Request) -> tuple[dict[str, Descriptor], dict[Digest, str]]:
+    """Return the layers of the bases in our registry by their ``diff_id``, and the repositories that contain them."""
+    layers: dict[str, Descriptor] = {}
+    origins: dict[Digest, str] = {}
+    for name, text in request.bases.items():
+        base = _pinned(name, text)
+        if base.registry != request.registry.host:
+            continue
+        try:
+            manifest = request.registry.manifest(base.repository, str(base.digest)).json
+        except NotFound as error:
+            raise NotFound(f"the base {name} is not in the registry: {error.message}", **error.facts) from error
+        if "layers" not in manifest:
+            continue  # an index: buildah selects the image for this machine, and its layers are packed again
+        config = BytesIO()
+        request.registry.read_blob(base.repository, Descriptor.from_json(manifest["config"]), config)
+        described = [Descriptor.from_json(layer) for layer in manifest["layers"]]
+        layers |= dict(zip(read_json(config.getvalue(), f"the configuration of {name}")["rootfs"]["diff_ids"], described, strict=True))
+        origins |= {layer.digest: base.repository for layer in described}
+    return layers, origins
+
+
+def _annotations(request: Request, wanted: Wanted) -> dict[str, str]:
+    """Return the annotations of the image (OCI image specification 1.1, "Pre-Defined Annotation Keys")."""
+    runtime = request.bases.get("RUNTIME_BASE", "")
+    base = _pinned("RUNTIME_BASE", runtime) if runtime else None
+    values = {
+        names.TITLE: wanted.service.name,
+        names.SOURCE: wanted.source.url,
+        names.REVISION: _revision(wanted),
+        names.CREATED: buildah.timestamp(wanted.source.epoch),
+        names.VERSION: wanted.source.tag,
+        names.LICENSES: wanted.service.licenses,
+        names.BASE_NAME: base.repository if base else "",
+        names.BASE_DIGEST: str(base.digest) if base else "",
+        names.INPUTS: wanted.key,
+    }
+    return {name: value for name, value in values.items() if value}
+
+
+def _revision(wanted: Wanted) -> str:
+    revision = wanted.source.revision
+    return f"{revision}-dirty" if revision and wanted.source.dirty else revision
+
+
+def _image(request: Request, wanted: Wanted, tag: str, digest: Digest | None, listed: str = "") -> Image:
+    known = digest or UNKNOWN
+    reference = Reference(request.registry.host, wanted.service.repository, digest=known)
+    return Image(str(reference), tag, str(known), _revision(wanted), wanted.source.dirty, listed, wanted.migration)
+
+
+def request_from(
+    params: Mapping[str, Any], cache: Path, environment: Callable[[], Mapping[str, str]], check_mode: bool, progress: Callable[[str], None]
+) -> Request:
+    """Convert the option values of ``image_build``."""
+    host, ca_file, auth_file = registry_files(params["registry"], check_mode)
+    services = [
+        Service(
+            name=s["name"],
+            source=Path(s["source"]).absolute(),
+            containerfile=source.containerfile(Path(s["source"]), s["containerfile"]),
+            stage=s["target"] or "",
+            repository=s["repository"] or s["name"],
+            arguments=s["arguments"],
+            licenses=s["licenses"] or "",
+            migration_files=s.get("migration_files") or (),
+        )
+        for s in params["services"]
+    ]
+    profile = params["registry"]["aws_profile"] or ""
+    registry = Registry.connect(host, ca_file, auth_file, aws_profile=profile, identity=tls.Identity.from_params(params["registry"]))
+    is_given = ca_file or params["registry"].get("client_cert")
+    access = buildah.Access(host, registry.certificates if is_given else None, auth_file, partial(ecr.credential, host, profile))
+    return Request(services, params["bases"], registry, access, environment, cache, check_mode, progress)

@@ -1,0 +1,208 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Identify the source of an image, a folder, and copy it so that the copy is the same on every machine. git names its files and its version."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import stat
+import tempfile
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from urllib.parse import urlsplit, urlunsplit
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
+
+_DEADLINE = 60.0
+_TAG_DIGITS = 12
+_NEVER_COMMITTED = 315532800
+"""Time of files that no commit has: 1980, the earliest that ZIP files and thereby Python packages can have."""
+
+
+@dataclass(frozen=True)
+class Source:
+    """A folder. ``revision`` is the last commit that changed it, or empty if there is none; ``epoch`` is that commit's time in seconds.
+
+    Commits to other folders or to files that ``.containerignore`` ignores do not change these values. ``files`` are the paths that git tracks or
+    would track, without ignored ones; ``content`` is a digest (hex) over them.
+    """
+
+    path: Path
+    revision: str
+    epoch: int
+    dirty: bool
+    content: str
+    url: str
+    files: tuple[str, ...]
+
+    @property
+    def tag(self) -> str:
+        """``sha-<commit>``, or ``dirty-<content>`` if the folder differs from it or was never committed."""
+        return f"dirty-{self.content[:_TAG_DIGITS]}" if self.dirty else f"sha-{self.revision[:_TAG_DIGITS]}"
+
+
+@dataclass(frozen=True)
+class _Part:
+    """The source without its submodules and nested clones, or one of these. ``prefix`` is its path in the source with a ``/`` at the end.
+
+    ``files`` and ``left_out`` are relative to ``folder``.
+    """
+
+    folder: Path
+    prefix: str
+    files: tuple[str, ...]
+    left_out: tuple[str, ...]
+
+    @property
+    def last_commit(self) -> tuple[str, int]:
+        if not _answers(self.folder, "rev-parse", "--verify", "HEAD"):
+            return "", _NEVER_COMMITTED
+        last = _git(self.folder, "log", "-1", "--format=%H %ct", *self._wanted).split()
+        return (last[0], int(last[1])) if last else ("", _NEVER_COMMITTED)
+
+    @property
+    def changed(self) -> bool:
+        """Tell whether files differ from the last commit. Each submodule is a part of its own, so only its commit counts here."""
+        status = ("status", "--porcelain", "--untracked-files=all", "--ignore-submodules=dirty")
+        return not _in_git(self.folder) or bool(_git(self.folder, *status, *self._wanted).strip())
+
+    @property
+    def _wanted(self) -> list[str]:
+        return ["--", ".", *(f":(exclude,literal){name}" for name in sorted(self.left_out))]
+
+
+def identify(path: Path, containerfile: str) -> Source:
+    """Identify a folder. ``containerfile`` is always part of it. Raise ``InvalidInput`` if the folder or the files of a submodule are missing."""
+    if not path.is_dir():
+        raise InvalidInput(f"the source {path} is not a folder on this machine", path=str(path))
+    rules = ignore.read(path)
+    parts = _parts(path, "", lambda name: name != containerfile and ignore.ignored(rules, name))
+    files = tuple(sorted(f"{part.prefix}{name}" for part in parts for name in part.files))
+    revision, epoch = parts[0].last_commit
+    return Source(path, revision, epoch, not revision or any(part.changed for part in parts), _content(path, files), _url(path), files)
+
+
+def matching(source: Source, pattern: str) -> list[str]:
+    """Return the files that a line of a ``.containerignore`` would match."""
+    rules = ignore.parse([pattern])
+    return [name for name in source.files if ignore.ignored(rules, name)]
+
+
+def content_of(source: Source, files: Sequence[str]) -> str:
+    """Return a digest (hex) over some files. A link among them may lead to any other, so then all count."""
+    return source.content if any((source.path / name).is_symlink() for name in files) else _content(source.path, tuple(sorted(set(files))))
+
+
+def containerfile(folder: Path, wanted: str = "Containerfile") -> str:
+    """Return the name of the file that describes the image. ``Dockerfile`` takes the place of a missing ``Containerfile``."""
+    other = "Dockerfile"
+    return other if wanted == "Containerfile" and not (folder / wanted).is_file() and (folder / other).is_file() else wanted
+
+
+def tracked(path: Path) -> tuple[str, ...]:
+    """Return the files of a folder that git tracks or would track, whether or not they get into an image."""
+    return tuple(f"{part.prefix}{name}" for part in _parts(path, "", lambda _: False) for name in part.files)
+
+
+def history(path: Path) -> list[str]:
+    """Return the commits of all branches and tags, newest first. Raise ``InvalidInput`` if the clone lacks the older ones."""
+    if not _in_git(path) or _git(path, "rev-parse", "--is-shallow-repository").strip() == "true":
+        raise InvalidInput(f"{path} is not in a git repository with its whole history; in a shallow clone, run: git fetch --unshallow", path=str(path))
+    return _git(path, "rev-list", "--all", "--date-order").split()
+
+
+def _parts(folder: Path, prefix: str, ignored: Callable[[str], bool]) -> list[_Part]:
+    """Return the folder and its submodules and nested clones, which git lists by the names of their folders only."""
+    files, left_out, inner = [], [], []
+    for name in _listed(folder):
+        here, path = folder / name, f"{prefix}{name}"
+        if here.is_dir() and not here.is_symlink():
+            found = _parts(here, f"{path}/", ignored) if (here / ".git").exists() else []
+            if not ignored(path) and not any(here.iterdir()):
+                raise InvalidInput(f"the submodule {here} has no files; get them first: git submodule update --init --recursive", path=str(here))
+            if ignored(path) and not any(part.files for part in found):
+                left_out.append(name)
+            else:
+                inner += found
+        elif ignored(path):
+            left_out.append(name)
+        elif os.path.lexists(here):
+            files.append(name)
+    return [_Part(folder, prefix, tuple(files), tuple(left_out)), *inner]
+
+
+def _listed(folder: Path) -> list[str]:
+    """Return the names of the files that git tracks or would track, also if the folder is in no repository or ignored by the one around it."""
+    command = ("ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate", "--", ".")
+    found = _git(folder, *command) if _in_git(folder) else ""
+    if not found:
+        with tempfile.TemporaryDirectory() as empty:
+            _git(Path(empty), "init", "--quiet")
+            found = _git(folder, f"--git-dir={empty}/.git", "--work-tree=.", *command)
+    return [name.rstrip("/") for name in found.split("\0") if name]
+
+
+def copy(source: Source, target: Path) -> None:
+    """Copy the files of the source, with modes 0644 and 0755 and the commit's time. Nothing else in the folder gets into an image."""
+    for name in source.files:
+        origin, copied = source.path / name, target / name
+        copied.parent.mkdir(parents=True, exist_ok=True)
+        if origin.is_symlink():
+            copied.symlink_to(origin.readlink())
+        else:
+            copied.write_bytes(origin.read_bytes())
+            copied.chmod(0o755 if _executable(origin) else 0o644)
+    for folder, _, names in os.walk(target, topdown=False):
+        for name in (*names, ""):
+            os.utime(Path(folder, name), (source.epoch, source.epoch), follow_symlinks=False)
+        Path(folder).chmod(0o755)
+
+
+def _content(path: Path, files: tuple[str, ...]) -> str:
+    digest = hashlib.sha256()
+    for name in files:
+        file = path / name
+        kind = "l" if file.is_symlink() else "x" if _executable(file) else "f"
+        data = str(file.readlink()).encode() if kind == "l" else file.read_bytes()
+        digest.update(f"{kind} {name}\0".encode() + hashlib.sha256(data).digest())
+    return digest.hexdigest()
+
+
+def _executable(path: Path) -> bool:
+    """Return git's executable bit: that of the owner. The others depend on the umask."""
+    return bool(path.stat().st_mode & stat.S_IXUSR)
+
+
+def _in_git(path: Path) -> bool:
+    return _answers(path, "rev-parse", "--show-toplevel")
+
+
+def _answers(path: Path, *arguments: str) -> bool:
+    try:
+        _git(path, *arguments)
+    except CommandFailed:
+        return False
+    return True
+
+
+def _url(path: Path) -> str:
+    """Return the URL of the remote repository without credentials; "" if there is none."""
+    try:
+        url = _git(path, "remote", "get-url", "origin").strip()
+    except CommandFailed:
+        return ""
+    parts = urlsplit(url)
+    if parts.scheme in ("http", "https", "ssh", "git"):
+        return urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
+    return url if re.fullmatch(r"[\w.-]+@[\w.-]+:.*", url) else ""
+
+
+def _git(path: Path, *arguments: str) -> str:
+    # With sudo, the checkout may belong to another user. Do not start a file system monitor that its configuration names.
+    settings = ["-c", "safe.directory=*", "-c", "core.fsmonitor=false", "-c", "core.quotepath=off"]
+    return _command.run([_command.find("git", "git"), *settings, "-C", str(path), *arguments], deadline=_DEADLINE).stdout

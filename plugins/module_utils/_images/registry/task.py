@@ -1,0 +1,17 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``registry_container``."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._images.registry.container import Request, Result, ensure
+from ansible_collections.slipway.platform.plugins.module_utils._images.registry.podman import Podman
+
+
+def registry_container(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    return ensure(Request.from_params(params, check_mode), Podman(podman.environment(build_cache.cache_dir())))

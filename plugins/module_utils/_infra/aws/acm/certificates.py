@@ -1,0 +1,63 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Share the result, the listing and the tags between issued and imported certificates."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import Converged
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step
+
+
+@dataclass(frozen=True)
+class Result(Converged):
+    """``not_after``: ISO 8601, "" before issue. ``serial``: of an imported certificate. ``superseded``: ARNs of our other certificates for the domain."""
+
+    arn: str = ""
+    domain: str = ""
+    status: str = ""
+    serial: str = ""
+    not_after: str = ""
+    in_use_by: list[str] = field(default_factory=list)
+    validation_records: list[dict[str, str]] = field(default_factory=list)
+    superseded: list[str] = field(default_factory=list)
+
+
+def summaries(aws: Aws) -> list[dict[str, Any]]:
+    """Return all certificates of the region as ListCertificates describes them."""
+    return list(each_summary(aws))
+
+
+def each_summary(aws: Aws) -> Iterator[dict[str, Any]]:
+    """Yield the same certificates one by one."""
+    # By default ACM lists only RSA keys of 1024 and 2048 bits. botocore's model names all types, including future ones.
+    kinds = list(aws.client("acm").meta.service_model.shape_for("KeyAlgorithm").enum)
+    yield from aws.each("acm", "list_certificates", "CertificateSummaryList", Includes={"keyTypes": kinds}, PaginationConfig={"PageSize": 1000})
+
+
+def describe(aws: Aws, arn: str) -> dict[str, Any]:
+    """DescribeCertificate. Raises ``NotFound``."""
+    found: dict[str, Any] = aws.call("acm", "describe_certificate", CertificateArn=arn)["Certificate"]
+    return found
+
+
+def tags_of(aws: Aws, arn: str) -> dict[str, str]:
+    """Return the tags of a certificate, which ListCertificates leaves out."""
+    return tags.mapping(aws.call("acm", "list_tags_for_certificate", CertificateArn=arn).get("Tags"))
+
+
+def tag_steps(title: str, arn: str, now: Mapping[str, str], after: Mapping[str, str]) -> list[Step]:
+    """Return the steps that turn the tags ``now`` into ``after``. ``title``: name of the certificate for people."""
+    more, fewer = tags.changes(now, after)
+    found = []
+    if more:
+        found.append(Step(f"tag certificate {title}", "acm", "add_tags_to_certificate", {"CertificateArn": arn, "Tags": tags.pairs(more)}))
+    if fewer:
+        keys = [{"Key": key} for key in fewer]
+        found.append(Step(f"untag certificate {title}", "acm", "remove_tags_from_certificate", {"CertificateArn": arn, "Tags": keys}))
+    return found

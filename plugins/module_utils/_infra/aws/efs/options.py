@@ -1,0 +1,51 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Options of ``efs_file_system``, and the request that they describe."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+
+OPTIONS: dict[str, Any] = {
+    **CONNECTION,
+    "name": {"type": "str", "required": True},
+    "subnets": {"type": "list", "elements": "str", "default": []},
+    "security_groups": {"type": "list", "elements": "str", "default": []},
+    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
+    "keep_data": {"type": "bool", "default": True},
+    "timeout": {"type": "int", "default": 600},
+    **TAGS,
+}
+_LONGEST_NAME = 64  # characters of a creation token (CreateFileSystem)
+
+
+@dataclass(frozen=True)
+class Request:
+    """``absent``: without ``keep_data``, also delete the file system, not only the way to it."""
+
+    name: str
+    subnets: tuple[str, ...] = ()
+    security_groups: tuple[str, ...] = ()
+    absent: bool = False
+    keep_data: bool = True
+    tags: Mapping[str, str] = field(default_factory=dict)
+    purge_tags: bool = False
+    timeout: float = 600
+
+
+def request(params: Mapping[str, Any]) -> Request:
+    """Return the request. Raises ``InvalidInput``."""
+    name, absent = params["name"], params["state"] == "absent"
+    if not 0 < len(name) <= _LONGEST_NAME:
+        raise InvalidInput(f"name: {name!r} has {len(name)} characters; write 1 to {_LONGEST_NAME}")
+    if not absent and not (params["subnets"] and params["security_groups"]):
+        raise InvalidInput("subnets and security_groups: nothing can mount the file system without both; name a subnet of each zone, and a group")
+    tags = {"Name": name, **texts(params["tags"])}
+    groups = tuple(sorted(params["security_groups"]))
+    return Request(name, tuple(params["subnets"]), groups, absent, params["keep_data"], tags, params["purge_tags"], params["timeout"])

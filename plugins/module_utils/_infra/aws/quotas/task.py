@@ -1,0 +1,15 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``aws_quota_info``."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.quotas.quotas import Result, compare
+
+
+def aws_quota_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    return compare(connect(params, progress), params)

@@ -1,0 +1,114 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Options of ``route53_record``, and the request that they describe."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import TYPES, Record, host, wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import Registry
+
+ZONE: dict[str, Any] = {
+    "zone": {"type": "str", "default": ""},
+    "zone_id": {"type": "str", "default": ""},
+    "private": {"type": "bool", "default": False},
+}
+ALIAS: dict[str, Any] = {
+    "dns_name": {"type": "str", "required": True},
+    "zone_id": {"type": "str", "required": True},
+    "evaluate_target_health": {"type": "bool", "default": False},
+}
+RECORD: dict[str, Any] = {
+    "name": {"type": "str", "required": True},
+    "type": {"type": "str", "choices": list(TYPES), "required": True},
+    "values": {"type": "list", "elements": "str", "default": []},
+    "ttl": {"type": "int", "default": 300},
+    "alias": {"type": "dict", "options": ALIAS},
+}
+OPTIONS: dict[str, Any] = {
+    **CONNECTION,
+    **ZONE,
+    "records": {"type": "list", "elements": "dict", "required": True, "options": RECORD},
+    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
+    "overwrite": {"type": "bool", "default": False},
+    "wait": {"type": "bool", "default": True},
+    "timeout": {"type": "int", "default": 300},
+}
+_TEXT = {"type": "str", "default": ""}
+_TEXTS = {"type": "list", "elements": "str", "default": []}
+_SWITCH = {"type": "bool", "default": False}
+EXTERNAL_DNS_RECORDS: dict[str, Any] = {
+    **CONNECTION,
+    **ZONE,
+    "state": {"type": "str", "choices": ["present", "published", "released", "absent"], "default": "present"},
+    "registry": {"type": "dict", "required": True, "options": {"owner": {"type": "str", "required": True}, "prefix": _TEXT, "suffix": _TEXT}},
+    "exclusive": _SWITCH,
+    "names": _TEXTS,
+    "domain": _TEXT,
+    "alias": {"type": "dict", "options": ALIAS},
+    "targets": _TEXTS,
+    "dual_stack": _SWITCH,
+    "overwrite": _SWITCH,
+    "timeout": OPTIONS["timeout"],
+}
+
+
+@dataclass(frozen=True)
+class Place:
+    """Zone by ``id`` or by ``name``. ``private``: choose between a public and a private zone of the same name."""
+
+    id: str = ""
+    name: str = ""
+    private: bool = False
+
+
+@dataclass(frozen=True)
+class Request:
+    place: Place
+    records: tuple[Record, ...]
+    present: bool = True
+    overwrite: bool = False
+    wait: bool = True
+    timeout: float = 300
+
+
+@dataclass(frozen=True)
+class Handover:
+    place: Place
+    state: str
+    wanted: Wanted
+    domain: str = ""
+    timeout: float = 300
+
+
+def place(params: Mapping[str, Any]) -> Place:
+    if bool(params["zone"]) == bool(params["zone_id"]):
+        raise InvalidInput("zone, zone_id: set one of them, the zone's name or its id")
+    return Place(params["zone_id"].removeprefix("/hostedzone/"), params["zone"].lower().removesuffix("."), params["private"])
+
+
+def request(params: Mapping[str, Any]) -> Request:
+    """Return the request. Raises ``InvalidInput`` with the record, the option and what to write instead."""
+    records = []
+    for item in params["records"]:
+        with wrong_at(f"record {item['name']} {item['type']}"):
+            record = wanted(item)
+            if params["state"] == "present" and not record.has_content:
+                raise InvalidInput("it has no content; set values or alias")
+            records.append(record)
+    twice = repeated([record.key for record in records])
+    if twice:
+        raise InvalidInput(f"records: {', '.join(twice)} is listed twice; list each once, with all its values")
+    return Request(place(params), tuple(records), params["state"] == "present", params["overwrite"], params["wait"], params["timeout"])
+
+
+def handover(params: Mapping[str, Any]) -> Handover:
+    names = list(dict.fromkeys(map(host, params["names"])))
+    others = {key: params[key] for key in ("alias", "targets", "exclusive", "dual_stack", "overwrite")}
+    return Handover(place(params), params["state"], Wanted(Registry(**params["registry"]), names, **others), host(params["domain"]), params["timeout"])

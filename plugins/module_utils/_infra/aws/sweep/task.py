@@ -1,0 +1,15 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``aws_sweep``."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.sweep import Result, query, sweep
+
+
+def aws_sweep(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    return sweep(connect(params, progress), query(params), check_mode)

@@ -1,0 +1,253 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The data model of certificate monitoring: certificates that were found, their problems, and the verdicts. Values only.
+
+    source ─► Found (certificates and problems, not judged) ─► judge.judge ─► Row (a verdict with its reasons) ─► report/*
+
+All times have the time zone UTC.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from enum import StrEnum
+from types import MappingProxyType
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
+
+
+class Verdict(StrEnum):
+    """The necessary action: immediate (expired, critical), investigation (unknown), soon (warning) or none (ok). The most urgent verdict comes first."""
+
+    EXPIRED = "expired"
+    CRITICAL = "critical"
+    UNKNOWN = "unknown"
+    WARNING = "warning"
+    OK = "ok"
+
+    @property
+    def urgency(self) -> int:
+        """The position by urgency; 0 is the most urgent."""
+        return _ORDER[self]
+
+
+# The only definition of the order. Unknown comes after known failures, and before certificates that still work for a while.
+_ORDER = {verdict: place for place, verdict in enumerate(Verdict)}
+
+
+def worst(verdicts: Iterable[Verdict], default: Verdict = Verdict.OK) -> Verdict:
+    """Return the most urgent verdict; ``default`` if there is none."""
+    return min(verdicts, key=_ORDER.__getitem__, default=default)
+
+
+def of_all(rows: Iterable[Row]) -> Verdict:
+    """Return the overall verdict; unknown if there are no rows."""
+    return worst((row.verdict for row in rows), Verdict.UNKNOWN)
+
+
+# The minimum verdict for each problem; a certificate's dates can only make it worse. A source with a new kind of problem adds a line here.
+CODES: Mapping[str, Verdict] = MappingProxyType(
+    {
+        "expired": Verdict.EXPIRED,
+        # clients refuse the certificate, or should
+        "not_yet_valid": Verdict.CRITICAL,
+        "never_valid": Verdict.CRITICAL,
+        "expires_soon": Verdict.CRITICAL,
+        "wrong_name": Verdict.CRITICAL,
+        "self_signed": Verdict.CRITICAL,
+        "unknown_root": Verdict.CRITICAL,
+        "missing_intermediate": Verdict.CRITICAL,
+        "invalid_chain": Verdict.CRITICAL,
+        "wrong_key": Verdict.CRITICAL,
+        "revoked": Verdict.CRITICAL,
+        "starttls_injected": Verdict.CRITICAL,
+        # unknown, because the place could not be reached
+        "unresolved": Verdict.UNKNOWN,
+        "refused": Verdict.UNKNOWN,
+        "unreachable": Verdict.UNKNOWN,
+        "timeout": Verdict.UNKNOWN,
+        "reset": Verdict.UNKNOWN,
+        "not_tls": Verdict.UNKNOWN,
+        "handshake_failed": Verdict.UNKNOWN,
+        "starttls_refused": Verdict.UNKNOWN,
+        "proxy_refused": Verdict.UNKNOWN,
+        "unavailable": Verdict.UNKNOWN,
+        # unknown, because the certificate could not be read
+        "no_certificate": Verdict.UNKNOWN,
+        "missing": Verdict.UNKNOWN,
+        "unreadable": Verdict.UNKNOWN,
+        "damaged": Verdict.UNKNOWN,
+        "password_needed": Verdict.UNKNOWN,
+        "wrong_password": Verdict.UNKNOWN,
+        "forbidden": Verdict.UNKNOWN,
+        "unsupported": Verdict.UNKNOWN,
+        "incomplete": Verdict.UNKNOWN,
+        # working, but in need of attention
+        "renewal_due": Verdict.WARNING,
+        "renewal_failed": Verdict.WARNING,
+        "expired_in_chain": Verdict.WARNING,
+        "expires_in_chain": Verdict.WARNING,
+        "legacy_protocol": Verdict.WARNING,
+        "weak_signature": Verdict.WARNING,
+        "weak_key": Verdict.WARNING,
+        "revocation_unknown": Verdict.WARNING,
+        "other_keys_unknown": Verdict.WARNING,
+        "partial_chain": Verdict.WARNING,
+        "wrong_issuer": Verdict.WARNING,
+        # for information
+        "root_sent": Verdict.OK,
+        "unordered_chain": Verdict.OK,
+        "clock_skew": Verdict.OK,
+        "client_certificate_wanted": Verdict.OK,
+        "no_server_name": Verdict.OK,
+        "default_certificate": Verdict.OK,
+        "legacy_encryption": Verdict.OK,
+        "not_renewable": Verdict.OK,
+        "renewal_unknown": Verdict.OK,
+    }
+)
+
+
+@dataclass(frozen=True)
+class Problem:
+    """A remark about a certificate or its place: a code of ``CODES``, and a line of text (never a credential).
+
+    The text quotes certificates and servers, and is shown in terminals and reports, so control characters are escaped here.
+    """
+
+    code: str
+    text: str
+
+    def __post_init__(self) -> None:
+        if self.code not in CODES:
+            raise ValueError(f"unknown problem code {self.code}; add it to CODES in _infra/certificates/expiry/model.py")
+        object.__setattr__(self, "text", printable(self.text))
+
+    @property
+    def verdict(self) -> Verdict:
+        return CODES[self.code]
+
+
+@dataclass(frozen=True)
+class Threshold:
+    """The remaining time at which a threshold is reached: a fraction of the lifetime or a number of days, whichever is less."""
+
+    fraction: float
+    days: float
+
+    def left(self, lifetime: timedelta | None) -> timedelta:
+        """Return the remaining time for a certificate with this lifetime. If the lifetime is unknown (None), use the days."""
+        absolute = timedelta(days=self.days)
+        return absolute if lifetime is None else max(min(lifetime * self.fraction, absolute), timedelta(0))
+
+
+@dataclass(frozen=True)
+class Thresholds:
+    warning: Threshold = Threshold(1 / 3, 30)
+    critical: Threshold = Threshold(1 / 6, 14)
+
+
+DEFAULT = Thresholds()
+
+
+@dataclass(frozen=True)
+class Window:
+    """The issuer's suggested time for the renewal (ACME Renewal Information, RFC 9773 §4.2). ``explanation``: URL of the issuer's explanation, or ""."""
+
+    start: datetime
+    end: datetime
+    explanation: str = ""
+
+
+@dataclass(frozen=True)
+class Found:
+    """A row of the result before it is judged.
+
+    ``source``: endpoint, file, kubernetes, cluster, aws or own. ``name``: the name for users (``example.com:443``, ``/etc/x.pem#2``,
+    ``Secret ns/name tls.crt#1``). ``chain``: leaf first, as found; empty if none could be read, which a problem explains. ``peer``: the name
+    or address that clients request; with it, the chain is verified as by a client; without it, only dates are judged.
+    ``roots``: those that clients of this peer trust, instead of the request's. ``thresholds``: instead of the request's.
+    ``facts``: JSON values for the result (in_use, ocsp, protocol, …). ``others_last``: for an authority in a list of several, the
+    latest expiry in the list. ``beside``: authorities in the same place that may be its issuers.
+    """
+
+    source: str
+    name: str
+    labels: Mapping[str, str] = field(default_factory=dict)
+    chain: tuple[Certificate, ...] = ()
+    problems: tuple[Problem, ...] = ()
+    peer: str | None = None
+    roots: tuple[Certificate, ...] = ()
+    thresholds: Thresholds | None = None
+    window: Window | None = None
+    facts: Mapping[str, Any] = field(default_factory=dict)
+    others_last: datetime | None = None
+    beside: tuple[Certificate, ...] = ()
+
+
+@dataclass(frozen=True)
+class Row:
+    """A row of the result. ``problems`` are sorted by the urgency of their codes.
+
+    ``not_after``: the time at which it stops working: ``path_not_after`` (expiry of the best verified path) if there is one, else the earliest expiry
+    on the path that was followed. ``sent_not_after``: the earliest expiry in the whole chain. ``renew_at``: the time at which it stops being ok.
+    ``remaining_seconds`` is negative after the expiry; ``lifetime_seconds`` is that of the certificate that expires at ``not_after``.
+    """
+
+    source: str
+    name: str
+    verdict: Verdict
+    labels: Mapping[str, str] = field(default_factory=dict)
+    problems: tuple[Problem, ...] = ()
+    not_after: datetime | None = None
+    path_not_after: datetime | None = None
+    sent_not_after: datetime | None = None
+    remaining_seconds: int | None = None
+    lifetime_seconds: int | None = None
+    renew_at: datetime | None = None
+    certificates: tuple[Certificate, ...] = ()
+    facts: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def reasons(self) -> tuple[str, ...]:
+        return tuple(problem.text for problem in self.problems)
+
+
+def certificate_json(certificate: Certificate) -> dict[str, Any]:
+    """Convert a certificate to JSON, without the DER."""
+    return {
+        "subject": certificate.subject,
+        "issuer": certificate.issuer,
+        "serial": certificate.serial,
+        "not_before": stamp(certificate.not_before),
+        "not_after": stamp(certificate.not_after),
+        "names": list(certificate.names),
+        "fingerprint": certificate.fingerprint,
+        "key": certificate.key,
+        "is_ca": certificate.is_ca,
+    }
+
+
+def row_json(row: Row) -> dict[str, Any]:
+    """Convert a row to JSON, for modules and the JSON report."""
+    return {
+        "source": row.source,
+        "name": row.name,
+        "labels": dict(row.labels),
+        "verdict": str(row.verdict),
+        "codes": [problem.code for problem in row.problems],
+        "reasons": list(row.reasons),
+        "not_after": stamp(row.not_after),
+        "path_not_after": stamp(row.path_not_after),
+        "sent_not_after": stamp(row.sent_not_after),
+        "remaining_seconds": row.remaining_seconds,
+        "lifetime_seconds": row.lifetime_seconds,
+        "renew_at": stamp(row.renew_at),
+        "certificates": [certificate_json(certificate) for certificate in row.certificates],
+        "facts": dict(row.facts),
+    }

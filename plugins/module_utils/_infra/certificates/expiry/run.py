@@ -1,0 +1,69 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the module ``certificate_expiry_info``: take the inventory, summarize it, and write the reports."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.inventory import take
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import of_all
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import SOURCES, Context, Source
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report import files, listing
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report.table import by_urgency, table
+
+SHOWN = 200
+
+
+@dataclass(frozen=True)
+class Result:
+    """``changed``: whether the content of a report changed; nothing else is ever written."""
+
+    changed: bool
+    verdict: str
+    certificates: list[dict[str, Any]]
+    summary: dict[str, Any]
+    next_expiry: dict[str, Any] | None
+    at: str | None
+    seconds: float
+    changed_files: list[str]
+    findings: list[dict[str, Any]]
+    excluded: list[str]
+
+
+def look(
+    request: Request,
+    context: Context,
+    check_mode: bool = False,
+    show: Callable[[str], object] | None = None,
+    now: Callable[[], datetime] = utc_now,
+    sources: tuple[Source, ...] = SOURCES,
+) -> Result:
+    """Check all requested certificates. Raise ``InvalidInput`` for an invalid request. Problems with certificates are verdicts, not errors."""
+    files.check(request.reports, check_mode)
+    started, at = context.clock(), request.now or now()
+    excluded: list[str] = []
+    rows = by_urgency(list(take(request, context, lambda: at, sources, excluded=excluded)))
+    if show:
+        for line in table(rows, at, limit=SHOWN):
+            show(line)
+    found = listing.findings(rows, at)
+    changed = files.save(request.reports, rows, at, check_mode)
+    return Result(
+        changed=bool(changed),
+        verdict=str(of_all(rows)),
+        certificates=[dict(one.evidence) for one in found if one.evidence],  # there is none if nothing was checked
+        summary=listing.summary(rows),
+        next_expiry=listing.next_expiry(rows, at),
+        at=stamp(at),
+        seconds=round(context.clock() - started, 3),
+        changed_files=changed,
+        findings=attention(found),
+        excluded=sorted(set(excluded)),
+    )

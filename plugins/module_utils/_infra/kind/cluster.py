@@ -1,0 +1,114 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create, change or remove the embedded cluster: observe it, plan, apply the plan, and wait until the cluster is ready."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import command
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import flaws, login, pod_network, readiness, upgrade, volumes
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Observed, Plan, Request, Result, digest
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.plan import missing, mounted_files, plan, validate
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.work import Policies, Work, observe
+
+
+def converge(
+    request: Request,
+    progress: Progress,
+    check_mode: bool = False,
+    clock: Callable[[], float] = time.monotonic,
+    sleep: Callable[[float], None] = time.sleep,
+    engine: Engine | None = None,
+) -> Result:
+    """Bring the cluster into the wanted state, and wait until it is ready."""
+    started = clock()
+    validate(request)
+    if request.state == "present" and not check_mode and (absent := missing(request)):
+        raise InvalidInput(f"the registry's certificate authority {absent[0]} does not exist: create it before the cluster, or leave out ca_file")
+    if engine is None and not (check_mode and not podman.data_dir().exists()):
+        engine = Engine(command.find("podman", "podman"), podman.environment(request.cache))
+    seen = observe(request, engine)
+    decided = plan(request, seen)
+    items: list[dict[str, Any]] = []
+    kept_network = False
+    wrong: tuple[str, ...] = ()
+    policies = Policies("unknown")
+    if not check_mode and engine is not None:
+        work = Work(request, engine, progress, clock, sleep)
+        kept_network = work.apply(decided)
+        if request.state == "present":
+            wrong = work.mend(new=decided.create)
+            if decided.upgrade:
+                work.upgrade()
+            wrong += (*work.accept_logins(), *work.update_pod_network(), *work.update_volumes())
+            items = work.wait()
+            policies = work.policies(started=decided.create or bool(decided.start))
+            work.finish()
+    elif engine is not None and request.state == "present" and not decided.create:
+        wrong = _foreseen(request, engine)
+    result = _result(request, seen, decided, () if decided.create else wrong, items, clock() - started, kept_network)
+    return replace(result, network_policy=policies.state, refused=list(policies.refused))
+
+
+def _foreseen(request: Request, engine: Engine) -> tuple[str, ...]:
+    """Return what is wrong in the cluster, for check mode, which does not start a cluster or wait for it."""
+    controller = request.cluster.node_names[0]
+    try:
+        found = flaws.look(engine, controller)
+        if request.provider:
+            found += login.look(engine, controller)
+        agent, release = pod_network.look(engine, controller), request.pod_network
+        if agent and release:
+            found += pod_network.differences(agent, pod_network.wanted(agent, release, request.network_policy))
+        return found + volumes.look(engine, controller, request.storage).differences
+    except CommandFailed:
+        return ("known when the API answers",)
+
+
+def _result(request: Request, seen: Observed, decided: Plan, wrong: tuple[str, ...], items: list[dict[str, Any]], seconds: float, kept_network: bool) -> Result:
+    cluster = request.cluster
+    before = _state(dict(seen.nodes), seen.record is not None, seen.network, {k: digest(v) for k, v in seen.files.items()}, seen.link, not decided.export)
+    before["flaws"] = [*_outdated(request, seen, decided), *wrong]
+    if request.state == "absent":
+        after = _state({}, False, kept_network, {}, None, True) if decided.tear_down else before
+    else:
+        running = dict.fromkeys(cluster.node_names, "running")
+        after = _state(running, True, True, {k: digest(v) for k, v in mounted_files(request).items()}, str(request.kubectl) if request.link else None, True)
+    return Result(
+        name=cluster.name,
+        kubeconfig=str(request.kubeconfig),
+        endpoint=f"https://127.0.0.1:{cluster.api_port}",
+        nodes=[{"name": name, "role": node.role, "zone": node.zone or None} for name, node in zip(cluster.node_names, cluster.nodes, strict=True)]
+        if request.state == "present"
+        else [],
+        zones=cluster.zones,
+        kubernetes_version=readiness.version(items),
+        storage_class=volumes.CLASS,
+        volumes_dir=str(cluster.volumes),
+        actions=[*_names(decided), *(f"mend: {flaw}" for flaw in wrong)],
+        seconds=round(seconds, 1),
+        before=before,
+        after=after,
+    )
+
+
+def _outdated(request: Request, seen: Observed, decided: Plan) -> list[str]:
+    if not (decided.upgrade and request.upgrade and seen.record):
+        return []
+    return [f"Kubernetes is {upgrade.current(seen.record)} instead of {request.upgrade.version}"]
+
+
+def _state(nodes: dict[str, str], complete: bool, network: bool, files: dict[str, str], link: str | None, kubeconfig: bool) -> dict[str, Any]:
+    return {"nodes": nodes, "complete": complete, "network": network, "files": files, "kubectl": link, "kubeconfig_is_ours": kubeconfig, "flaws": []}
+
+
+def _names(decided: Plan) -> list[str]:
+    return [name.replace("_", " ") for name, value in vars(decided).items() if value]

@@ -1,0 +1,23 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the modules for the embedded cluster."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import cluster, model, node_image, options, renewal, renewal_work
+
+
+def kind_certificates(params: dict[str, Any], check_mode: bool, progress: Progress) -> renewal.Result:
+    return renewal_work.converge(options.certificates_request(params), progress, check_mode)
+
+
+def kind_cluster(params: dict[str, Any], check_mode: bool, progress: Progress) -> model.Result:
+    return cluster.converge(options.cluster_request(params), progress, check_mode)
+
+
+def kind_node_image(params: dict[str, Any], check_mode: bool, progress: Progress) -> node_image.Result:
+    request = options.node_image_request(params)
+    return node_image.inspect_only(request, progress) if check_mode else node_image.ensure(request, progress)

@@ -1,0 +1,384 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Observe the cluster and carry out its plan. Decisions are made elsewhere.
+
+A cluster is complete when its record is written, which is the last step: nodes without a record are left from an interrupted run, and are removed.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import signal
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any, TypeVar, cast
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import command, files
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
+    config,
+    flaws,
+    host,
+    login,
+    pod_network,
+    policy_probe,
+    readiness,
+    record,
+    static_pods,
+    upgrade,
+    volumes,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Observed, Plan, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.plan import record_of, text_of
+
+Value = TypeVar("Value")
+_CREATE_DEADLINE = 900.0  # a minute is usual, but a busy machine may need ten
+_POLL = 0.5
+_LINE_EVERY = 5.0
+
+
+def observe(request: Request, engine: Engine | None) -> Observed:
+    """Return the observed state. ``engine`` is None if podman was never used here by Slipway, so there are no containers."""
+    state, name = request.cluster.state, request.cluster.name
+    made = record.read(request)
+    return Observed(
+        nodes=engine.nodes_for_sure(name, () if made is None else request.cluster.node_names) if engine else {},
+        record=made,
+        network=engine.network_exists(name) if engine else False,
+        files={
+            path.relative_to(state).as_posix(): text_of(path) or "" for path in (*sorted((state / "certs.d").rglob("*")), state / login.FILE) if path.is_file()
+        },
+        link=str(request.link.readlink()) if request.link and request.link.is_symlink() else None,
+    )
+
+
+@dataclass(frozen=True)
+class Policies:
+    """Whether network policies are enforced, and otherwise the connections that they would have refused."""
+
+    state: str
+    refused: Sequence[str] = ()
+
+
+class Work:
+    """Carries out the plan for one cluster."""
+
+    def __init__(self, request: Request, engine: Engine, progress: Progress, clock: Callable[[], float], sleep: Callable[[float], None]) -> None:
+        self._request = request
+        self._engine = engine
+        self._progress = progress
+        self._clock = clock
+        self._sleep = sleep
+        self._restarted: dict[str, datetime] = {}
+        self._agent: pod_network.Agent | None = None
+
+    def apply(self, decided: Plan) -> bool:
+        """Carry out the plan. Return whether the network was kept because other containers use it."""
+        if decided.tear_down:
+            return self._tear_down()
+        cluster = self._request.cluster
+        if decided.remove:
+            self._progress(f"cluster {cluster.name}: removing the leftovers of an interrupted run")
+            self._stop_orphans()
+            self._engine.remove(decided.remove)
+        if decided.create_network:
+            self._engine.create_network(cluster.name)
+        for path in decided.unlink:
+            (cluster.state / path).unlink()
+            _remove_if_empty((cluster.state / path).parent)
+        for path, text in decided.write.items():
+            _write(cluster.state / path, text)
+        if (decided.create or decided.start) and host.raise_limit():
+            self._progress(f"cluster {cluster.name}: raised fs.inotify.max_user_instances to {host.WANTED} until the last node is removed")
+        host.weigh_containers()  # the registry's, if there is one: creating the nodes takes much time
+        if decided.create:
+            self._create()
+            host.weigh_containers()
+        if decided.start:
+            self._progress(f"cluster {cluster.name}: starting {', '.join(decided.start)}")
+            self._restarted = dict.fromkeys(decided.start, datetime.now(UTC))
+            self._engine.start(decided.start)
+        if decided.export:
+            self._export()
+        if decided.link and self._request.link:
+            _relink(self._request.link, self._request.kubectl)
+        return False
+
+    def _tear_down(self) -> bool:
+        cluster = self._request.cluster
+        self._progress(f"cluster {cluster.name}: removing its nodes")
+        self._stop_orphans()
+        self._engine.remove(sorted({*self._engine.nodes(cluster.name), *cluster.node_names}))
+        if not self._engine.any_nodes():
+            host.restore_limit()
+        kept = self._engine.network_exists(cluster.name) and not self._engine.remove_network(cluster.name)
+        for folder in (cluster.volumes, cluster.state / "certs.d", cluster.state / "audit", cluster.state / "webhook"):
+            shutil.rmtree(folder, ignore_errors=True)
+        for name in ("record.json", "cluster.yaml", "create.log"):
+            (cluster.state / name).unlink(missing_ok=True)
+        _remove_if_empty(cluster.state)
+        self._request.kubeconfig.unlink(missing_ok=True)
+        if self._request.link:
+            self._request.link.unlink(missing_ok=True)
+            _remove_if_empty(self._request.link.parent)
+        for point in podman.idle_mounts(Path("/proc/mounts").read_text(), podman.data_dir()):
+            command.run(["umount", point], deadline=30)
+        podman.remove_idle_rules()
+        return kept
+
+    def _stop_orphans(self) -> None:
+        """Kill a kind process of an interrupted run, which would continue in the new containers, because they have the same names."""
+        config_option = f"--config={self._request.cluster.state / 'cluster.yaml'}"
+        for process in Path("/proc").iterdir():
+            if process.name.isdigit() and config_option in _arguments(process):
+                os.kill(int(process.name), signal.SIGKILL)
+
+    def _create(self) -> None:
+        cluster, state = self._request.cluster, self._request.cluster.state
+        (state / "record.json").unlink(missing_ok=True)
+        for folder in (state / "certs.d", cluster.volumes):
+            folder.mkdir(parents=True, exist_ok=True)
+        _write(state / "audit" / "policy.yaml", self._request.audit_policy.read_text())
+        if self._request.token_webhook:
+            _write(state / "webhook" / "token-webhook.yaml", self._request.token_webhook.read_text())
+        for path, text in config.PATCHES.items():
+            _write(state / path, text)
+        _write(state / "cluster.yaml", json.dumps(config.for_creation(cluster), indent=2))
+        self._request.kubeconfig.unlink(missing_ok=True)
+        argv = [
+            str(self._request.kind),
+            "create",
+            "cluster",
+            f"--config={state / 'cluster.yaml'}",
+            f"--kubeconfig={self._request.kubeconfig}",
+            "--wait=0s",
+            "--retain",
+        ]
+        self._progress(Passing(f"cluster {cluster.name}: creating {len(cluster.nodes)} nodes"))
+        try:
+            command.run(argv, deadline=_CREATE_DEADLINE, env=self._environment(), on_line=self._show, log=state / "create.log")
+        except CommandFailed as error:
+            if not any(_LAST_STEP in line for line in error.facts["last_lines"]):
+                self._engine.remove(cluster.node_names)
+                explained = f"cluster {cluster.name} could not be created; the full log is {state / 'create.log'}"
+                raise CommandFailed(f"{explained}\n{error.message}", **error.facts) from error
+            # All nodes have joined, and only the kubeconfig is missing: a busy podman left out a container.
+            self._export()
+        record.write(state, record_of(self._request))
+
+    def _environment(self) -> dict[str, str]:
+        return {**self._engine.env, "KIND_EXPERIMENTAL_PODMAN_NETWORK": self._request.cluster.name}
+
+    def _show(self, line: str) -> None:
+        text = kind_step(line)
+        if text:
+            self._progress(Passing(f"cluster {self._request.cluster.name}: {text}"))
+
+    def _export(self) -> None:
+        cluster = self._request.cluster
+        argv = [str(self._request.kind), "export", "kubeconfig", f"--name={cluster.name}", f"--kubeconfig={self._request.kubeconfig}"]
+        self._request.kubeconfig.unlink(missing_ok=True)
+        self._engine.nodes_for_sure(cluster.name, cluster.node_names)
+        command.run(argv, deadline=60, env=self._environment())
+
+    def mend(self, new: bool = False) -> tuple[str, ...]:
+        """Repair the flaws of the cluster as soon as its API answers, and return them. For a ``new`` cluster, that is a step of its creation."""
+        cluster = self._request.cluster
+        controller = cluster.node_names[0]
+        found: list[str] = []
+
+        def repair() -> None:
+            for flaw in flaws.look(self._engine, controller):
+                if flaw not in found:
+                    self._progress(Passing(f"cluster {cluster.name}: completing its setup") if new else f"cluster {cluster.name}: repairing: {flaw}")
+                    found.append(flaw)
+                flaws.mend(self._engine, controller, flaw)
+
+        self._until_answered(repair)
+        return tuple(found)
+
+    def upgrade(self) -> None:
+        """Upgrade Kubernetes on all nodes, and record the version."""
+        release, cluster = self._request.upgrade, self._request.cluster
+        assert release is not None
+        upgrade.apply(self._engine, cluster.node_names, release, lambda line: self._progress(f"cluster {cluster.name}: {line}"), self.wait)
+        made = record.read(self._request)
+        assert made is not None
+        record.write(cluster.state, {**made, upgrade.RECORDED: release.version})
+
+    def accept_logins(self) -> tuple[str, ...]:
+        """Let the API server read the settings of the company's login. Return what was changed."""
+        cluster = self._request.cluster
+        if self._request.provider is None:
+            return ()
+        found = self._until_answered(lambda: login.look(self._engine, cluster.node_names[0]))
+        if found:
+            self._progress(f"cluster {cluster.name}: restarting the API server with the company's login")
+            self._until_answered(lambda: login.accept(self._engine, cluster.node_names[0]))
+            self._until_answered(lambda: static_pods.restart_followers(self._engine, cluster.node_names[0]))
+        return found
+
+    def update_pod_network(self) -> tuple[str, ...]:
+        """Bring the pod network agent to this release, and apply the decision about network policies. Return what was changed."""
+        cluster, release = self._request.cluster, self._request.pod_network
+        agent = self._agent = self._until_answered(lambda: pod_network.look(self._engine, cluster.node_names[0]))
+        if agent is None or release is None:
+            return ()
+        target = pod_network.wanted(agent, release, self._request.network_policy)
+        found = pod_network.differences(agent, target)
+        if found:
+            self._progress(f"cluster {cluster.name}: updating the pod network")
+            self._until_answered(lambda: pod_network.update(self._engine, cluster.node_names, release, target, cluster.pod_subnet))
+            self._agent = target
+        return found
+
+    def update_volumes(self) -> tuple[str, ...]:
+        """Bring the volume provisioner and the controllers of snapshots to this release. Return what was changed."""
+        cluster, wanted = self._request.cluster, self._request.storage
+        found = self._until_answered(lambda: volumes.look(self._engine, cluster.node_names[0], wanted))
+        if found.differences:
+            self._progress(f"cluster {cluster.name}: updating the programs for volumes")
+            self._until_answered(lambda: volumes.update(self._engine, cluster.node_names[0], wanted, found))
+        return found.differences
+
+    def policies(self, started: bool) -> Policies:
+        """Return whether network policies are enforced. ``started``: whether this run has created or started nodes."""
+        if self._agent is None:
+            return Policies(self._probed(started))
+        # Our agent starts no pod before its policies are applied.
+        if self._agent.policies == pod_network.ENFORCED:
+            return Policies("enforced")
+        if not self._agent.policies:
+            return Policies("not enforced")
+        return Policies("not enforced", self._until_answered(lambda: pod_network.refused(self._engine, self._request.cluster.node_names)))
+
+    def _probed(self, started: bool) -> str:
+        """Try the policies of a foreign pod network. A success is recorded, and holds until the nodes start again."""
+        cluster, made = self._request.cluster, record.read(self._request) or {}
+        if not started and made.get(policy_probe.RECORDED) == policy_probe.ENFORCED:
+            return policy_probe.ENFORCED
+        if self._request.volumes is None:  # its image has the probe
+            return policy_probe.UNKNOWN
+        self._progress(Passing(f"cluster {cluster.name}: checking that network policies refuse a connection"))
+        verdict = policy_probe.run(self._engine, cluster.node_names[0], self._request.volumes.image)
+        record.write(cluster.state, {**made, policy_probe.RECORDED: verdict})
+        return verdict
+
+    def wait(self) -> list[dict[str, Any]]:
+        """Wait until all nodes are ready and DNS works. Return the API's objects."""
+        return self._until(self._look)
+
+    def _until_answered(self, ask: Callable[[], Value]) -> Value:
+        """Return what ``ask`` returns. Repeat it if the API does not answer: on a busy machine, a new API may stop answering in between."""
+
+        def look() -> tuple[Value | None, list[str]]:
+            try:
+                return ask(), []
+            except CommandFailed as error:
+                return None, [_silent(error)]
+
+        return cast("Value", self._until(look))
+
+    def _until(self, look: Callable[[], tuple[Value, list[str]]]) -> Value:
+        """Repeat ``look`` until it reports no problem."""
+        cluster = self._request.cluster
+        started = said = self._clock()
+        while True:
+            value, trouble = look()
+            if not trouble:
+                return value
+            now = self._clock()
+            if now - started > self._request.timeout:
+                raise self._not_ready(trouble)
+            if now - said >= _LINE_EVERY:
+                said = now
+                self._progress(Passing(f"cluster {cluster.name}: waiting, {now - started:.0f}s: {trouble[0]}"))
+                self._must_be_running()
+            self._sleep(_POLL)
+
+    def _not_ready(self, trouble: list[str]) -> NotReady:
+        cluster = self._request.cluster
+        waiting_for = [name for name in cluster.node_names if any(line.startswith(f"node {name} ") for line in trouble)]
+        said = {name: error for name in waiting_for if (error := self._engine.kubelet_says(name))}
+        lines = [*trouble, *(f"the kubelet of {name} reports: {error}" for name, error in said.items())]
+        text = "\n".join(f"  {line}" for line in lines)
+        return NotReady(f"cluster {cluster.name} was not ready after {self._request.timeout:.0f} s:\n{text}", missing=trouble, kubelet=said)
+
+    def _look(self) -> tuple[list[dict[str, Any]], list[str]]:
+        argv = [
+            str(self._request.kubectl),
+            f"--kubeconfig={self._request.kubeconfig}",
+            "--request-timeout=5s",
+            "get",
+            "nodes,deployments,daemonsets,pods",
+            "--namespace=kube-system",
+            "--output=json",
+        ]
+        try:
+            items: list[dict[str, Any]] = read_json(command.run(argv, deadline=20).stdout, "the output of kubectl")["items"]
+        except CommandFailed as error:
+            return [], [_silent(error)]
+        return items, readiness.missing(items, self._request.cluster.node_names, restarted=self._restarted)
+
+    def _must_be_running(self) -> None:
+        ended = [name for name, state in self._engine.nodes(self._request.cluster.name).items() if state != "running"]
+        if ended:
+            lines = self._engine.log(ended[0])
+            raise NotReady(f"node {ended[0]} stopped while the cluster was starting. Its last lines:\n" + "\n".join(lines), last_lines=lines)
+
+    def finish(self) -> None:
+        """Record the kubeconfig of this cluster, so that the next run notices if it is lost or changed."""
+        made = record.read(self._request)
+        assert made is not None
+        record.write(self._request.cluster.state, made, self._request.kubeconfig)
+
+
+def _silent(error: CommandFailed) -> str:
+    return f"the API does not answer: {(error.facts.get('last_lines') or [error.message])[-1]}"
+
+
+_LAST_STEP = "✓ Joining worker nodes"
+_STEPS = {
+    "Preparing nodes": "starting the containers",
+    "Starting control-plane": "starting the control plane",
+    "Installing CNI": "installing the pod network",
+    "Installing StorageClass": "installing the volume provisioner",
+    "Joining worker nodes": "joining the workers",
+}
+
+
+def kind_step(line: str) -> str:
+    """Translate a step in kind's output ( • Preparing nodes ...) into our words; empty for other lines and for very short steps."""
+    text = line.strip()
+    return next((said for begins, said in _STEPS.items() if text.startswith(f"• {begins}")), "")
+
+
+def _write(path: Path, text: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    files.write(path, text, 0o644)
+
+
+def _arguments(process: Path) -> list[str]:
+    try:
+        return (process / "cmdline").read_bytes().decode(errors="replace").split("\0")
+    except OSError:  # the process has just ended
+        return []
+
+
+def _remove_if_empty(folder: Path) -> None:
+    if folder.is_dir() and not any(folder.iterdir()):
+        folder.rmdir()
+
+
+def _relink(link: Path, target: Path) -> None:
+    link.parent.mkdir(parents=True, exist_ok=True)
+    link.unlink(missing_ok=True)
+    link.symlink_to(target)

@@ -1,0 +1,123 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep the documents of an environment in its cluster, where every machine finds them: a compressed Secret for each (decision 055)."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import hashlib
+import io
+import zlib
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import stored
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, check_size
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.packing import PIECE
+
+FORMAT = stored.Format("document of an environment")
+TYPE = "slipway.platform/document"
+NAMESPACE = "kube-system"
+"""Every cluster has it from the start, and those who may change a service can't write to it."""
+OPTION: dict[str, Any] = {
+    "type": "dict",
+    "options": {
+        "kubeconfig": {"type": "path", "default": ""},
+        "namespace": {"type": "str", "default": NAMESPACE},
+        "environment": {"type": "str", "required": True},
+    },
+}
+"""The option ``store`` of modules; playbooks pass ``slipway.store``."""
+_ENVIRONMENT, _GROUP, _NAME = (f"slipway.platform/document-{part}" for part in ("environment", "group", "name"))
+_SECRET = BUILT_IN["", "v1", "Secret"]
+
+
+@dataclass(frozen=True)
+class Document:
+    """``version`` changes with each write."""
+
+    group: str
+    name: str
+    content: bytes
+    version: str
+
+
+@dataclass(frozen=True)
+class Store:
+    """The documents of an environment. A ``group`` is a word, such as ``results``; a ``name`` is any text."""
+
+    client: Client
+    namespace: str
+    environment: str
+
+    @classmethod
+    def of(cls, option: Mapping[str, Any] | None) -> Store | None:
+        """Return the store that the option ``store`` names, or None if there is no cluster yet."""
+        if not option or not option["kubeconfig"] or not Path(option["kubeconfig"]).exists():
+            return None
+        return cls(Client(connect(Path(option["kubeconfig"]))), option["namespace"], option["environment"])
+
+    def read(self, group: str = "") -> list[Document]:
+        """Return the documents of a group, or of all groups, by their names. This takes a single request."""
+        labels = f"{_ENVIRONMENT}={self.environment}" + (f",{_GROUP}={group}" if group else "")
+        return sorted(map(_parse, self.client.find(_SECRET, self.namespace, labels=labels)), key=lambda each: each.name)
+
+    def get(self, group: str, name: str) -> Document | None:
+        found = self.client.get(_SECRET, self.namespace, self._secret(group, name))
+        return _parse(found) if found else None
+
+    def write(self, group: str, name: str, content: bytes, seen: Document | None) -> Document:
+        """Replace the document ``seen``, or create it. Raise ``Conflict`` if another run was first."""
+        if seen and seen.content == content:
+            return seen
+        secret = self._object(group, name, content)
+        path, what = _SECRET.path(self.namespace, secret["metadata"]["name"]), f"the document {group}/{name} of {self.environment}"
+        try:
+            if seen is None:
+                return _parse(self.client.create(_SECRET, secret))
+            secret["metadata"]["resourceVersion"] = seen.version
+            return _parse(self.client.request("PUT", path, body=secret, what=what, secret=True))
+        except (Conflict, NotFound) as error:
+            if isinstance(error, NotFound) and seen is None:
+                raise
+            raise Conflict(f"another run has just changed {what}; repeat this command") from None
+
+    def delete(self, document: Document) -> None:
+        self.client.delete(_SECRET, self.namespace, self._secret(document.group, document.name))
+
+    def _secret(self, group: str, name: str) -> str:
+        return f"slipway-{self.environment}-{group}-{hashlib.sha256(name.encode()).hexdigest()[:16]}"
+
+    def _object(self, group: str, name: str, content: bytes) -> Object:
+        check_size(content, f"{group}/{name}", KEPT)
+        packed = gzip.compress(content, mtime=0)
+        if len(packed) > PIECE:
+            raise InvalidInput(f"{group}/{name} can't be kept in the cluster: it has {len(packed)} bytes when compressed, and a Secret takes {PIECE}")
+        metadata = {
+            "name": self._secret(group, name),
+            "namespace": self.namespace,
+            "labels": {_ENVIRONMENT: self.environment, _GROUP: group},
+            "annotations": {_NAME: name, stored.ANNOTATION: str(FORMAT.version)},
+        }
+        return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": TYPE, "data": {"content": base64.b64encode(packed).decode()}}
+
+
+def _parse(secret: Object) -> Document:
+    metadata = secret["metadata"]
+    where, annotations = f"Secret {metadata['namespace']}/{metadata['name']}", metadata.get("annotations") or {}
+    secret = FORMAT.open(secret, annotations.get(stored.ANNOTATION), where)
+    try:
+        with gzip.GzipFile(fileobj=io.BytesIO(base64.b64decode(secret["data"]["content"]))) as packed:
+            content = packed.read(KEPT.size + 1)
+        document = Document(metadata["labels"][_GROUP], annotations[_NAME], content, metadata["resourceVersion"])
+    except (OSError, EOFError, zlib.error, ValueError, KeyError):
+        raise Conflict(f"{where} is damaged: delete it, and repeat the last run on the machine that made it") from None
+    check_size(content, where, KEPT)
+    return document

@@ -1,0 +1,339 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Store releases as revisions: Secrets of type ``slipway.platform/release.v1`` in the namespace, each with the manifests of one release.
+
+A release that does not fit into one Secret has version 2: its Secret contains the first piece and the number of pieces, and further Secrets contain
+the others. A release of Slipway that knows only version 1 finds truncated content, and stops before it changes anything.
+
+Several releases may be on their way at once, each with parts of its own (``parts.py``). One that ends after a later one is merged into a new revision.
+
+Manifests refer to Secrets by name only, and a release that contains a Secret's data is rejected: no value ever enters the history.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import json
+from collections.abc import Container, Iterable, Sequence
+from dataclasses import dataclass, replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import stored
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.packing import pack, unpack
+
+TYPE = "slipway.platform/release.v1"
+TYPE_IN_PIECES = "slipway.platform/release.v2"
+FORMAT = stored.Format("release history", (lambda secret: secret,))  # version 1 is a release in one piece
+KEEP = 10
+KEEP_FAILED = 3
+PENDING, DEPLOYED, SUPERSEDED, FAILED, MERGED = "pending", "deployed", "superseded", "failed", "merged"
+_PREFIX = "slipway.platform/"
+_RELEASE, _REVISION, _STATUS = f"{_PREFIX}release", f"{_PREFIX}revision", f"{_PREFIX}status"
+_DIGEST, _RESTORES, _MESSAGE = f"{_PREFIX}digest", f"{_PREFIX}restores", f"{_PREFIX}message"
+_ROLLOUT, _AUTHOR, _CHANGES = f"{_PREFIX}rollout", f"{_PREFIX}author", f"{_PREFIX}changes"
+_PIECES, _PIECE_OF, _CREATED = f"{_PREFIX}pieces", f"{_PREFIX}piece-of-release", f"{_PREFIX}created"
+_SECRET = BUILT_IN["", "v1", "Secret"]
+_LONGEST = 500
+
+
+@dataclass(frozen=True)
+class Revision:
+    """A release. ``restores``: the revision whose manifests it restored, 0 if they were new. ``created``: RFC 3339, set by the cluster.
+
+    ``pieces``: the number of Secrets that contain it. ``rollout``: the state of its rollout, if it replaces the release before step by step.
+    ``author``: the person or pipeline that began it, as they named themselves; empty if unknown.
+    ``changes``: the parts that it changes. While it is pending, its manifests count only for these.
+    """
+
+    number: int
+    status: str
+    digest: str
+    manifests: tuple[Object, ...]
+    restores: int = 0
+    created: str = ""
+    pieces: int = 1
+    rollout: str = ""
+    author: str = ""
+    changes: frozenset[str] = frozenset()
+
+    @property
+    def origin(self) -> int:
+        return self.restores or self.number
+
+
+def digest_of(manifests: Sequence[Object]) -> str:
+    """Return the SHA-256 (hex) of the manifests, whatever their order. Two releases with the same digest are identical."""
+    lines = sorted(json.dumps(manifest, sort_keys=True) for manifest in manifests)
+    return hashlib.sha256("\n".join(lines).encode()).hexdigest()
+
+
+def refuse_secret_values(manifests: Sequence[Object]) -> None:
+    """Raise ``InvalidInput`` if a manifest contains a Secret's data."""
+    for manifest in manifests:
+        if manifest["kind"] == "Secret" and (manifest.get("data") or manifest.get("stringData")):
+            raise InvalidInput(
+                f"Secret {manifest['metadata']['name']} contains data, which must not enter the history: deliver it with the secrets role or secret_files",
+                object=f"Secret {manifest['metadata']['name']}",
+            )
+
+
+def read(client: Client, namespace: str, name: str) -> list[Revision]:
+    """Return the revisions of a release, oldest first; none if the release or its namespace does not exist."""
+    found = client.find(_SECRET, namespace, labels=f"{_RELEASE}={name}")
+    revisions = sorted(client.map(lambda item: _parse(client, item), found), key=lambda revision: revision.number)
+    return [_with_changes(r, revisions) if r.status == PENDING and not r.changes else r for r in revisions]
+
+
+def _with_changes(revision: Revision, revisions: Sequence[Revision]) -> Revision:
+    """Earlier releases of Slipway did not store the changes."""
+    before = [r.manifests for r in revisions if r.number < revision.number and r.status in (DEPLOYED, SUPERSEDED)]
+    return replace(revision, changes=parts.changed(before[-1] if before else (), revision.manifests))
+
+
+def names(client: Client, namespace: str) -> list[str]:
+    """Return the names of the releases in a namespace."""
+    return sorted({item["metadata"]["labels"][_RELEASE] for item in client.find(_SECRET, namespace, labels=_RELEASE)})
+
+
+def current(revisions: Sequence[Revision]) -> Revision | None:
+    """Return the release that serves: the newest that was deployed."""
+    return next((r for r in reversed(revisions) if r.status == DEPLOYED), None)
+
+
+def unfinished(revisions: Sequence[Revision]) -> list[str]:
+    """Describe each release without steps that has begun and not ended. Its pods may have users, though it was never judged."""
+    plain = (r for r in pending(revisions) if not r.rollout)
+    return [f"release {r.number} ({', '.join(sorted(r.changes)) or 'no service'}) by {r.author or 'somebody'} was interrupted" for r in plain]
+
+
+def rollouts(revisions: Sequence[Revision]) -> list[Revision]:
+    """Return the releases whose rollouts have begun and not ended, oldest first."""
+    return [r for r in pending(revisions) if r.rollout]
+
+
+def pending(revisions: Sequence[Revision]) -> list[Revision]:
+    """Return the releases that have not ended, oldest first: rollouts, and those that run or were interrupted."""
+    return [r for r in revisions if r.status == PENDING]
+
+
+def standing(revisions: Sequence[Revision], begun: Iterable[Revision] | None = None) -> tuple[Object, ...]:
+    """Return the manifests of the current release, with the changes of those that have ``begun``; by default, of all rollouts."""
+    now = current(revisions)
+    manifests = now.manifests if now else ()
+    for each in rollouts(revisions) if begun is None else begun:
+        manifests = parts.take(manifests, each.manifests, each.changes)
+    return manifests
+
+
+def changes_to(revisions: Sequence[Revision], manifests: Sequence[Object], beside: Sequence[Revision]) -> frozenset[str]:
+    """Return the parts that a release of these manifests changes, while the rollouts ``beside`` it go on.
+
+    It also answers for the parts that the other pending releases leave half changed, and for the flags of its services: the end of a rollout that has
+    added these would take them away from the new pods.
+    """
+    held, spared = changes_of(beside), {r.number for r in beside}
+    changes = parts.changed(standing(revisions, beside), manifests) | (changes_of(r for r in pending(revisions) if r.number not in spared) - held)
+    return changes | held.intersection(map(parts.flags_of, changes))
+
+
+def changes_of(revisions: Iterable[Revision]) -> frozenset[str]:
+    return frozenset(part for each in revisions for part in each.changes)
+
+
+def chosen(revisions: Sequence[Revision], wanted: str) -> Revision:
+    """Return the revision for ``previous`` or a number. Each ``previous`` goes back by one more successful release.
+
+    During a rollout, and after an interrupted release, ``previous`` is the last release that succeeded.
+    """
+    now = current(revisions)
+    if wanted == "previous" and now and pending(revisions):
+        return now
+    good = [r for r in revisions if r.status in (DEPLOYED, SUPERSEDED)]
+    known = ", ".join(str(r.number) for r in good if r != now or pending(revisions)) or "none"
+    if wanted == "previous":
+        before = [r for r in good if now and r.number < now.origin and r.digest != now.digest]
+        if not before:
+            raise InvalidInput(f"there is no release before the current one ({now.number if now else 'none'}); revisions to go back to: {known}")
+        return before[-1]
+    match = next((r for r in good if str(r.number) == wanted), None)
+    if match is None:
+        raise InvalidInput(f"revision {wanted} is not available to go back to; choose one of {known}, or previous")
+    return match
+
+
+def begin(
+    client: Client,
+    namespace: str,
+    name: str,
+    revisions: Sequence[Revision],
+    manifests: Sequence[Object],
+    restores: int,
+    rollout: str = "",
+    author: str = "",
+    beside: Sequence[Revision] = (),
+) -> Revision:
+    """Record a release as pending before its first object is written. Raise ``Conflict`` if another run took the same number.
+
+    The rollouts ``beside`` it go on. All other pending releases end.
+    """
+    interrupt(client, namespace, name, revisions, {r.number for r in beside})
+    changes = changes_to(revisions, manifests, beside)
+    own = parts.take(standing(revisions, ()), manifests, changes)
+    revision = Revision(_next(revisions), PENDING, digest_of(own), own, restores, rollout=rollout, author=author[:_LONGEST], changes=changes)
+    return _create(client, namespace, name, revision)
+
+
+def interrupt(client: Client, namespace: str, name: str, revisions: Sequence[Revision], spared: Container[int], why: str = "interrupted") -> None:
+    """End the pending releases except for the ``spared`` numbers. A run that still works on one of them stops."""
+    for each in (r for r in pending(revisions) if r.number not in spared):
+        mark(client, namespace, name, each, FAILED, why)
+
+
+def follow(client: Client, namespace: str, name: str, earlier: Revision, later: Revision) -> int:
+    """Let the rollout ``earlier`` go on as a new revision like ``later``, and return its number. Parts that a newer release changes stay with that one."""
+    if keep_rollout(client, namespace, name, earlier, earlier.rollout) is None:
+        raise Conflict(f"another run has just changed the rollout of release {earlier.number}, so nothing was released: run this again")
+    revisions = read(client, namespace, name)
+    changes = later.changes - changes_of(r for r in pending(revisions) if r.number > earlier.number)
+    own, number = parts.take(standing(revisions, ()), later.manifests, changes), _next(revisions)
+    mark(client, namespace, name, earlier, MERGED, f"goes on as revision {number}")
+    return _create(client, namespace, name, replace(later, number=number, digest=digest_of(own), manifests=own, changes=changes)).number
+
+
+def _next(revisions: Sequence[Revision]) -> int:
+    return max((r.number for r in revisions), default=0) + 1
+
+
+def put(client: Client, namespace: str, name: str, revisions: Sequence[Revision]) -> None:
+    """Replace the history with saved revisions, which keep their numbers and dates."""
+    here = read(client, namespace, name)
+    for other in (r for r in here if r not in revisions):
+        _delete(client, namespace, name, other)
+    for each in (r for r in revisions if r not in here):
+        _create(client, namespace, name, each, each.created)
+
+
+def _create(client: Client, namespace: str, name: str, revision: Revision, created: str = "") -> Revision:
+    number = revision.number
+    first, *others = pack(revision.manifests, f"release {name} in {namespace}")
+    revision = replace(revision, pieces=1 + len(others))
+    labels = {_RELEASE: name, _REVISION: str(number), _STATUS: revision.status}
+    optional = {
+        _RESTORES: revision.restores,
+        _PIECES: revision.pieces if others else 0,
+        _ROLLOUT: revision.rollout,
+        _AUTHOR: revision.author,
+        _CREATED: created,
+    }
+    annotations = {_DIGEST: revision.digest, _CHANGES: _listed(revision.changes)} | {key: str(value) for key, value in optional.items() if value}
+    metadata = {"name": _name(name, number), "namespace": namespace, "labels": labels, "annotations": annotations}
+    try:
+        client.create(_SECRET, _secret(metadata, first, TYPE_IN_PIECES if others else TYPE))
+    except Conflict:
+        raise Conflict(f"another run is releasing {name} in {namespace} at {client.host} right now (revision {number}); wait until it ends") from None
+    for piece, content in enumerate(others, 2):
+        metadata = {"name": _name(name, number, piece), "namespace": namespace, "labels": {_PIECE_OF: name, _REVISION: str(number)}}
+        client.create(_SECRET, _secret(metadata, content, TYPE_IN_PIECES))
+    return revision
+
+
+def _listed(changes: Iterable[str]) -> str:
+    return ",".join(sorted(changes))
+
+
+def _secret(metadata: Object, content: bytes, kind: str) -> Object:
+    data = {"release": base64.b64encode(content).decode()}
+    return {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": kind, "immutable": True, "data": data}
+
+
+def mark(client: Client, namespace: str, name: str, revision: Revision, status: str, message: str = "") -> None:
+    """Record the status of a release, with an optional message."""
+    annotations = {"annotations": {_MESSAGE: message[:_LONGEST]}} if message else {}
+    client.merge(_SECRET, namespace, _name(name, revision.number), {"metadata": {"labels": {_STATUS: status}, **annotations}})
+
+
+def keep_rollout(client: Client, namespace: str, name: str, revision: Revision, state: str) -> Revision | None:
+    """Store the state of a rollout. Return None, and store nothing, if another run has changed the revision since it was read."""
+    metadata = (client.get(_SECRET, namespace, _name(name, revision.number)) or {}).get("metadata")
+    if not metadata or (metadata["labels"].get(_STATUS), metadata["annotations"].get(_ROLLOUT, "")) != (revision.status, revision.rollout):
+        return None
+    if state != revision.rollout:
+        try:
+            client.merge(_SECRET, namespace, metadata["name"], {"metadata": {"resourceVersion": metadata["resourceVersion"], "annotations": {_ROLLOUT: state}}})
+        except Conflict:
+            return None
+    return replace(revision, rollout=state)
+
+
+def confirm(client: Client, namespace: str, name: str, revision: Revision) -> None:
+    """Raise ``Conflict`` if another run has ended a release without steps."""
+    if keep_rollout(client, namespace, name, revision, revision.rollout) is None:
+        raise Conflict(f"another run released something else, which ended release {revision.number} of {name} in {namespace}: see playbooks/status.yml")
+
+
+def finish(client: Client, namespace: str, name: str, revision: Revision) -> int:
+    """Record that a pending release serves. Return the number of the revision that has its changes and those of all releases that ended meanwhile."""
+    revisions = read(client, namespace, name)
+    revision = next(r for r in revisions if r.number == revision.number)
+    for other in (r for r in pending(revisions) if r.number < revision.number and r.changes & revision.changes):
+        # First, so that even after a killed run, the end of an earlier rollout can't undo this release.
+        client.merge(_SECRET, namespace, _name(name, other.number), {"metadata": {"annotations": {_CHANGES: _listed(other.changes - revision.changes)}}})
+    serving, now, manifests = replace(revision, status=DEPLOYED), current(revisions), standing(revisions, [revision])
+    if now and (now.number > revision.number or parts.changed(manifests, revision.manifests)):
+        serving = _create(client, namespace, name, replace(serving, number=_next(revisions), digest=digest_of(manifests), manifests=manifests))
+        mark(client, namespace, name, revision, MERGED, f"serves as revision {serving.number}")
+    else:
+        mark(client, namespace, name, revision, DEPLOYED)
+    for old in (r for r in revisions if r.status == DEPLOYED):
+        mark(client, namespace, name, old, SUPERSEDED)
+    _trim(client, namespace, name, [*(r for r in revisions if r is not revision), serving])
+    return serving.number
+
+
+def fail(client: Client, namespace: str, name: str, revision: Revision, message: str) -> None:
+    """Record a release as failed, with the reason."""
+    mark(client, namespace, name, revision, FAILED, message)
+    _trim(client, namespace, name, read(client, namespace, name))
+
+
+def _trim(client: Client, namespace: str, name: str, revisions: Sequence[Revision]) -> None:
+    """Delete the oldest revisions. Failed ones are counted separately, so that many failures do not displace the releases to go back to."""
+    good = [r for r in revisions if r.status in (DEPLOYED, SUPERSEDED)]
+    bad = [r for r in revisions if r.status not in (DEPLOYED, SUPERSEDED, PENDING)]
+    for old in [*good[:-KEEP], *bad[:-KEEP_FAILED]]:
+        _delete(client, namespace, name, old)
+
+
+def _delete(client: Client, namespace: str, name: str, revision: Revision) -> None:
+    for piece in range(revision.pieces, 0, -1):  # the first Secret counts the others, so it goes last: an interrupted run leaves none behind
+        client.delete(_SECRET, namespace, _name(name, revision.number, piece))
+
+
+def _name(name: str, number: int, piece: int = 1) -> str:
+    return f"release-{name}-v{number}" + (f"-{piece}" if piece > 1 else "")
+
+
+def _parse(client: Client, item: Object) -> Revision:
+    """Read a revision from its Secret. An incomplete revision counts as failed, so that nobody goes back to a part of it."""
+    metadata = item["metadata"]
+    item = FORMAT.open(item, item.get("type", "").removeprefix("slipway.platform/release."), f"Secret {metadata['namespace']}/{metadata['name']}")
+    labels, annotations = metadata["labels"], metadata.get("annotations") or {}
+    name, number, pieces = labels[_RELEASE], int(labels[_REVISION]), int(annotations.get(_PIECES, "1"))
+    found = [item, *(client.get(_SECRET, metadata["namespace"], _name(name, number, piece)) for piece in range(2, pieces + 1))]
+    manifests = unpack([base64.b64decode(secret["data"]["release"]) for secret in found if secret])
+    return Revision(
+        number,
+        FAILED if manifests is None else labels.get(_STATUS, PENDING),
+        annotations.get(_DIGEST, ""),
+        manifests or (),
+        int(annotations.get(_RESTORES, "0")),
+        annotations.get(_CREATED) or metadata.get("creationTimestamp", ""),
+        pieces,
+        annotations.get(_ROLLOUT, ""),
+        annotations.get(_AUTHOR, ""),
+        frozenset(filter(None, annotations.get(_CHANGES, "").split(","))),
+    )

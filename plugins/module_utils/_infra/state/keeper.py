@@ -1,0 +1,117 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Renew the Lease beside a run, tell the run's fence about it, and give the Lease back when the run ends."""
+
+from __future__ import annotations
+
+import os
+import select
+import signal
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import fence as _fence
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.fence import Fence, News
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.lease import Lease, Run, describe, holder
+
+RENEWAL_SECONDS = 2.0
+_PAUSE = 0.1
+_REQUEST_SECONDS = 4.0
+_DESCRIPTORS = 1024  # a run has a few dozen
+
+
+class Keeper:
+    """``reach`` connects anew: a run may renew the credentials, or create the cluster again."""
+
+    def __init__(self, lease: Lease, reach: Callable[[], Lease], run: Run, fence: Fence) -> None:
+        self._lease, self._reach, self._run, self._fence = lease, reach, run, fence
+        self._clock = lease.clock
+        self._cluster = self._identify()
+        self._news = News(0.0, 0.0)
+
+    def renew(self) -> bool:
+        """Renew the Lease once. Return False if it is lost."""
+        asked = News(self._clock.monotonic(), self._clock.now().timestamp())
+        try:
+            self._lease = self._reach() if self._news.trouble else self._lease
+            seen = self._read()
+            cluster = self._cluster if seen else self._identify()
+            if holder(seen) != self._run.identity and cluster == self._cluster:
+                self._news = replace(self._news, lost=describe(seen))
+            elif self._lease.write(seen, self._run):
+                self._news, self._cluster = asked, cluster
+        except SlipwayError as error:
+            self._news = replace(self._news, trouble=error.message)
+        self._fence.tell(self._news)
+        return not self._news.lost
+
+    def keep(self, wanted: Callable[[], bool]) -> None:
+        """Renew the Lease while it is ``wanted``, then give it back."""
+        due = self._clock.monotonic() + RENEWAL_SECONDS
+        with suppress(FileNotFoundError):  # the run removes its folder when it ends
+            while wanted():
+                if self._clock.monotonic() >= due:
+                    due = self._clock.monotonic() + RENEWAL_SECONDS
+                    if not self.renew():
+                        return
+                self._clock.sleep(_PAUSE)
+        with suppress(SlipwayError):  # then it expires
+            if holder(seen := self._read()) == self._run.identity:
+                self._lease.write(seen, None)
+
+    def _read(self) -> Object | None:
+        self._lease.client.until = self._lease.client.clock() + _REQUEST_SECONDS
+        return self._lease.read()
+
+    def _identify(self) -> str:
+        """Return a value that only a new cluster changes. It has no Lease, though nobody took ours."""
+        found = self._lease.client.get(NAMESPACE, None, self._lease.namespace)
+        return str(found["metadata"]["uid"]) if found else ""
+
+
+def start(keeper: Keeper, pid: int, fence: Fence) -> None:
+    """Keep the Lease in a process of its own, until the process ``pid`` ends or the Lease is given up."""
+    if first := os.fork():
+        os.waitpid(first, 0)
+        return
+    try:
+        os.setsid()
+        if os.fork() == 0:
+            _fence.RUN = Fence()  # its own requests are the renewals that the fence waits for
+            _detach()
+            lives = _watch(pid)
+            keeper.keep(lambda: lives() and not fence.given_up)
+    finally:
+        os._exit(0)
+
+
+def _detach() -> None:
+    """Close the run's terminal, pipes and sockets: whoever reads a pipe waits for the last process that has it."""
+    for number in (signal.SIGINT, signal.SIGTERM):
+        signal.signal(number, signal.SIG_DFL)
+    nothing = os.open(os.devnull, os.O_RDWR)
+    for descriptor in range(_DESCRIPTORS):
+        with suppress(OSError):
+            os.fstat(descriptor)
+            os.dup2(nothing, descriptor)  # not closed, because Python objects still have these numbers
+
+
+def _watch(pid: int) -> Callable[[], bool]:
+    """Return a function that tells whether a process lives. Linux also knows of one that has ended, but whose parent has not asked for its status."""
+
+    def signalled() -> bool:
+        try:
+            os.kill(pid, 0)
+        except OSError:
+            return False
+        return True
+
+    try:
+        ended = os.pidfd_open(pid)
+    except (AttributeError, OSError):
+        return signalled
+    return lambda: not select.select([ended], [], [], 0)[0]

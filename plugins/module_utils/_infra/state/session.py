@@ -1,0 +1,139 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An environment as the verbs need it: its playbooks, its cluster, the results of its roles, and the question before a change."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, flags
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
+
+OWN_KUBECONFIG = "SLIPWAY_KUBECONFIG"
+
+
+def say(text: str) -> None:
+    """Write to standard error, because standard output belongs to logs, dumps and programs."""
+    print(f"slipway: {printable(text, lines=True)}", file=sys.stderr, flush=True)
+
+
+def inventories(project: Path) -> dict[str, Path]:
+    """Return the inventory of each environment, relative to the project; the short link if there is one."""
+    found = [path.parent for path in project.glob("inventories/*/hosts*")]
+    return {each.name: Path(each.name) if (project / each.name).resolve() == each.resolve() else each.relative_to(project) for each in found}
+
+
+def named_services(project: Path, known: Mapping[str, Path], environment: str) -> list[str]:
+    """Return the services of an environment, as far as they are known without Ansible. That will do for examples and completion."""
+    if environment not in known:
+        return []
+    inventory = project / known[environment]
+    found = inventory_cache.read(project / ".slipway" / environment / "door.json", inventory)
+    return [name for name in (found.services if found else inventory_cache.written_services(inventory)) if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name)]
+
+
+@dataclass
+class Place:
+    """``confirm``: the answer from the command line. ``progress``: a task gives its own, since it must not write to standard error."""
+
+    project: Path
+    ansible: str
+    inventory: Path
+    confirm: str | None
+    progress: Progress = say
+
+    def playbook(self, name: str, variables: Mapping[str, str]) -> list[str]:
+        """Return the command for a playbook, to be run in the project. Ansible would evaluate the variables as templates, unless they are marked."""
+        marked = {key: {"__ansible_unsafe": value} for key, value in variables.items() if key not in FLAGS}
+        return [self.ansible, f"slipway.platform.{name}", "-i", str(self.inventory), *(["-e", json.dumps(marked)] if marked else []), *flags(variables)]
+
+    @cached_property
+    def note(self) -> inventory_cache.Note:
+        path, inventory = self.project / ".slipway" / self.inventory.name / "door.json", self.project / self.inventory
+        if found := inventory_cache.read(path, inventory):
+            return found
+        self.progress(f"reading the inventory {self.inventory}, once after each change")
+        argv = self.playbook("access", {"door": str(path)})
+        done = subprocess.run(argv, cwd=self.project, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        if found := inventory_cache.read(path, inventory):
+            return found
+        raise CommandFailed(f"the inventory {self.inventory} can't be used:\n{done.stdout.decode(errors='replace').strip()}")
+
+    def service(self, word: str) -> str:
+        return labels.choose("service", word, self.note.services)
+
+    @cached_property
+    def kubeconfig(self) -> Path:
+        if own := os.environ.get(OWN_KUBECONFIG):
+            if not Path(own).expanduser().is_file():
+                raise InvalidInput(f"{OWN_KUBECONFIG} names {own}, which is no file")
+            return Path(own).expanduser().absolute()
+        path = self.project / str(self.note.home["kubeconfig"])
+        unknown = "" if path.exists() else self._fetch()
+        if not path.exists():
+            create = f"./slipway {self.inventory.name} deploy"
+            raise NotFound(unknown or f"{self.inventory.name} has no cluster yet, or {path} is missing; to create the environment, run: {create}")
+        return path
+
+    @cached_property
+    def kubectl(self) -> Kubectl:
+        return Kubectl.find(self.kubeconfig, self.note.home["services_namespace"], self.progress)
+
+    def result(self, role: str, fresh: bool = True) -> dict[str, Any]:
+        """Return the last result of a role, or {} if it never ran. Without ``fresh``, this machine's copy will do, which is a second faster."""
+        path = self.project / self.note.home["state_dir"] / f"results/{role}_result.json"
+        unknown = self._fetch() if fresh or not path.exists() else ""
+        if unknown and not path.exists():
+            raise NotFound(unknown)
+        return dict(read_json_file(path, KEPT)[path.stem]) if path.exists() else {}
+
+    def ask(self, action: str) -> str:
+        """Return the environment's name if it has a policy and the user has confirmed the action, or "" if it has none."""
+        change = Change(self.note.home["environment"], Path(self.note.policy), printable(action))
+        if not change.guarded:
+            return ""
+        change.check(_typed(change.question) if self.confirm is None else self.confirm, "--confirm {} right after the verb")
+        return change.environment
+
+    def consent(self, action: str) -> None:
+        """Ask and record, for a verb without a playbook."""
+        if environment := self.ask(action):
+            from ansible_collections.slipway.platform.plugins.module_utils._infra.state import confirmation, task
+            from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+
+            store = Store.of({"kubeconfig": self.kubeconfig, "namespace": self.note.home["namespace"], "environment": environment})
+            confirmation.record(store, environment, printable(action), task.caller(), utc_now())
+
+    def _fetch(self) -> str:
+        """Fetch the kubeconfig and the results as a playbook does. Return the reason if that fails."""
+        from ansible_collections.slipway.platform.plugins.module_utils._infra.state import state
+        from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+
+        home = self.note.home | {key: self.project / self.note.home[key] for key in ("kubeconfig", "state_dir")}
+        return state.fetch(Home.of(home | ({"kubeconfig": self.kubeconfig} if os.environ.get(OWN_KUBECONFIG) else {}))).unknown
+
+
+def _typed(question: str) -> str:
+    """Ask on the terminal, because standard input may carry a dump. Without a terminal, the answer is empty."""
+    if os.isatty(0) or os.isatty(2):
+        with suppress(OSError), Path("/dev/tty").open("r+b", buffering=0) as terminal:
+            terminal.write(f"{question}: ".encode())
+            return terminal.readline().decode(errors="replace")
+    return ""

@@ -1,0 +1,80 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fetch, save and remove the state of an environment for the modules of results, also while its cluster does not answer."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import fence
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, LeaseLost, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+
+_OUTLIVE_TEARDOWN = ("ledger", "services", confirmation.GROUP)
+
+
+@dataclass(frozen=True)
+class Fetched:
+    """See ``_environment.run.results.Found``."""
+
+    unknown: str = ""
+    warnings: tuple[str, ...] = ()
+    elsewhere: str = ""
+    asleep: str = ""
+
+
+def fetch(home: Home) -> Fetched:
+    """Bring the cache up to date. A cluster that can't be asked is no error yet: the run may repair it, or not need it."""
+    try:
+        home.find()
+        elsewhere = home.elsewhere()
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        return _out_of_reach(home, error)
+    try:
+        store = home.store()
+        if store is None:
+            return Fetched(elsewhere=elsewhere)
+        if home.host:
+            cache.fetch(home.of_host(), home.of_host().store() or store)
+        synced, asleep = cache.fetch(home, store), sleep_record.read(store).told
+        released = not synced.known and home.services_namespace and history.names(store.client, home.services_namespace)
+    except (Unreachable, Denied, InvalidInput) as error:
+        return _out_of_reach(home, error, elsewhere)
+    earlier = (
+        f"environment {home.environment} runs, but an earlier release of Slipway kept its results on the machine that made it: "
+        "run playbooks/rollout.yml there once with this release, which stores them in the cluster"
+    )
+    return Fetched(earlier if released else "", tuple(synced.warnings), elsewhere, asleep)
+
+
+def save(home: Home, results: Collection[str]) -> tuple[str, ...]:
+    """Store this machine's changes, and return warnings. Only a run without the Lease goes on if that fails; the next run here repeats it."""
+    try:
+        store = home.store()
+        return tuple(cache.save(home, store, results).warnings) if store else ()
+    except (Unreachable, Denied, InvalidInput, Conflict) as error:
+        if fence.RUN.news():
+            raise
+        alone = f"only this machine has the new results of {home.environment}, until a later run stores them: {error.message}"
+        return () if home.provider == "kind" else (alone,)
+
+
+def forget(home: Home) -> list[str]:
+    """Remove the documents of an environment that is torn down, and return their names."""
+    store = home.store()
+    if store is None:
+        return []
+    gone = [each for each in store.read() if each.group not in _OUTLIVE_TEARDOWN]
+    store.client.map(store.delete, gone)
+    return [each.name for each in gone]
+
+
+def _out_of_reach(home: Home, error: SlipwayError, elsewhere: str = "") -> Fetched:
+    unknown = f"the results of {home.environment} can't be read from its cluster: {error.message}"
+    # An embedded cluster stops with its machine, and the next run starts it.
+    cached = home.provider != "kind" and any(home.state_dir.glob("results/*.json"))
+    return Fetched(unknown, (f"{unknown}; this machine's copy is used, which may be outdated",) if cached else (), elsewhere)

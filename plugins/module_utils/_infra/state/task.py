@@ -1,0 +1,151 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The modules ``lease``, ``kubeconfig`` and ``consent``."""
+
+from __future__ import annotations
+
+import getpass
+import os
+import secrets
+import socket
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import fence as _fence
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.fence import Fence
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import access, cache, confirmation, keeper, sleep_record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import lease as leases
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+
+_SHOWN_TAKEOVERS, _SHOWN_CHANGES = 3, 5
+
+
+@dataclass(frozen=True)
+class Held:
+    """``outdated``: the cache had to be brought up to date. ``lines``: the holder, and the latest takeovers and changes of data, for people.
+
+    ``asleep``: since when the environment sleeps; empty if it is awake.
+    """
+
+    held: bool = False
+    outdated: bool = False
+    lines: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    asleep: str = ""
+    changed: ClassVar[bool] = False  # a run that changes nothing takes it, too
+
+
+@dataclass(frozen=True)
+class Consented:
+    question: str = ""
+    record: str = ""
+    changed: ClassVar[bool] = False  # the task that changes the data says so
+
+
+def lease(params: dict[str, Any], check_mode: bool, progress: Progress) -> Held:
+    home, fence = _home(params), _fence.RUN
+    if params["state"] == "released":
+        if fence.news():
+            fence.give_up()
+        return Held()
+    if fence.news() and not check_mode:
+        return Held(held=True)
+    try:
+        store = home.store()
+        if store is None:
+            return Held()
+        return _look(home, store, progress) if check_mode else _hold(home, store, params, fence, progress)
+    except (Unreachable, Denied, InvalidInput) as error:
+        if params["required"] or fence.news():
+            raise type(error)(f"the Lease of {home.environment} can't be taken, so nothing was changed: {error.message}", **error.facts) from None
+        return Held()
+
+
+def kubeconfig(params: dict[str, Any], check_mode: bool, progress: Progress) -> access.Written:
+    home = _home(params)
+    home.find()
+    return access.write(home, Path(params["path"]).absolute(), check_mode)
+
+
+def consent(params: dict[str, Any], check_mode: bool, progress: Progress) -> Consented:
+    home = _home(params)
+    change = Change(home.environment, Path(params["policy"]), printable(params["change"]), bool(params.get("always")))
+    if not (change.guarded or change.always):
+        return Consented()
+    if check_mode:
+        return Consented(change.question)
+    change.check(params["answer"])
+    if not change.guarded or params.get("record") is False:
+        return Consented(change.question)
+    return Consented(change.question, confirmation.record(home.store(), home.environment, change.action, caller(params["by"]), Clock().now()))
+
+
+def caller(by: str = "") -> str:
+    """Name the person, and the machine or the pipeline's job."""
+    return f"{by or _user()} ({_place(os.environ)})"
+
+
+def _home(params: Mapping[str, Any]) -> Home:
+    if not params["home"]:
+        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
+    return Home.of(params["home"])
+
+
+def _lease(home: Home, store: Store | None) -> leases.Lease:
+    if store is None:
+        raise Unreachable(f"{home.kubeconfig} is missing")
+    return leases.Lease(store.client, home.namespace, f"slipway-{home.lease or home.environment}", Clock())
+
+
+def changing(home: Home, store: Store | None) -> str:
+    """Describe the run that has the Lease now; "" if none has."""
+    found = _lease(home, store)
+    seen = found.read()
+    return leases.describe(seen) if seen and leases.holder(seen) and not leases.expired(seen, found.clock.now()) else ""
+
+
+def _look(home: Home, store: Store, progress: Progress) -> Held:
+    lines = confirmation.recorded(store)[-_SHOWN_CHANGES:] + leases.takeovers(store)[-_SHOWN_TAKEOVERS:]
+    if run := changing(home, store):
+        lines.append(f"a run is changing the environment, and has its Lease: {run}")
+    for line in lines:
+        progress(line)
+    return Held(lines=lines)
+
+
+def _hold(home: Home, store: Store, params: Mapping[str, Any], fence: Fence, progress: Progress) -> Held:
+    wanted = _lease(home, store)
+    run = leases.Run(secrets.token_hex(8), caller(params["by"]), f"{params['purpose'] or 'a run'} in {home.environment}")
+    taken = ""
+    if params["take_over"]:
+        taken = leases.take_over(wanted, run, store, progress)
+    else:
+        leases.take(wanted, run, params["wait"], progress)
+    keeps = keeper.Keeper(wanted, lambda: _lease(home, home.store()), run, fence)
+    keeps.renew()
+    # The parent of this worker is ansible-playbook.
+    keeper.start(keeps, os.getppid(), fence)
+    store.client.until = None
+    synced = cache.take_over(home, store)
+    return Held(True, bool(synced.fetched), [taken] if taken else [], synced.warnings, sleep_record.read(store).told)
+
+
+def _user() -> str:
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):  # a container's user has no name
+        return f"user {os.getuid()}"
+
+
+def _place(environ: Mapping[str, str]) -> str:
+    """Name the job of GitHub or GitLab, or else the process."""
+    if environ.get("GITHUB_RUN_ID"):
+        return f"{environ.get('GITHUB_SERVER_URL')}/{environ.get('GITHUB_REPOSITORY')}/actions/runs/{environ['GITHUB_RUN_ID']}"
+    return environ.get("CI_JOB_URL") or f"process {os.getppid()} on {socket.gethostname()}"

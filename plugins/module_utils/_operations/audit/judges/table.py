@@ -1,0 +1,48 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The judges of this package by the key of their item."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges import access, availability, network, pods, tools
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import each_workload
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+
+Judge = Callable[[Scene], Iterable[Fact]]
+
+JUDGES: Mapping[str, Judge] = {
+    "pod-security": pods.pod_security,
+    "network-policies": partial(each_workload, judge=network.network_policies),
+    "rbac": partial(each_workload, judge=access.rbac),
+    "secrets-outside": access.secrets_outside,
+    "resources": partial(each_workload, judge=pods.resources),
+    "health-checks": partial(each_workload, judge=pods.health_checks),
+    "autoscaling": availability.autoscaling,
+    "disruption-budgets": partial(each_workload, judge=availability.disruption_budgets),
+    "zones": availability.zones,
+    "immutable-images": partial(each_workload, judge=pods.immutable_images),
+    "storage": availability.storage,
+    "ingress": network.ingress,
+    "service-mesh": network.service_mesh,
+}
+
+OF_TOOLS: Mapping[str, Judge] = {
+    "images-scanned": partial(each_workload, judge=tools.images_scanned),
+    "images-signed": tools.images_signed,
+    "backups": tools.backups,
+    "logs": tools.logs,
+    "metrics": tools.metrics,
+    "dashboards": tools.dashboards,
+    "alerts": tools.alerts,
+    "rollback": partial(each_workload, judge=tools.rollback),
+    "deploy-pipeline": partial(each_workload, judge=tools.deploy_pipeline),
+    "secret-store": partial(each_workload, judge=tools.secret_store),
+    "api-gateway": tools.api_gateway,
+    "catalogue": tools.catalogue,
+    "single-sign-on": tools.single_sign_on,
+}
+"""These are asked only if Slipway's own records say nothing about the item."""

@@ -1,0 +1,79 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Judge backups and drills, with the verdicts of status.yml."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import wraps
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import restored
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import exact
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import drills
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, proven, unknown
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Folder, Given, Settings
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge, task
+
+_DRILL = "run playbooks/drill.yml"
+
+
+def _with_backups(facts: Callable[[Records, Settings], Iterator[Fact]]) -> Callable[[Records], Iterator[Fact]]:
+    @wraps(facts)
+    def of(records: Records) -> Iterator[Fact]:
+        if records.site["backups"]:
+            yield from facts(records, Given.of(records.site["backups"]).settings)
+        else:
+            yield unknown(records, "Slipway saves nothing of it", f"set {NAME} in its inventory (docs/backups.md)")
+
+    return of
+
+
+def _drill(records: Records, settings: Settings) -> tuple[Fact, dict[str, str]]:
+    """Judge the last drill. Also return its figures that miss their objectives."""
+    found = records.scene.once("drills", lambda: drills.read(records.store, records.trust))
+    if not found:
+        return failed(records, "no drill has restored its backups", _DRILL), {}
+    verdict, text = judge.drill(found[-1], settings.objectives, None, records.now)
+    goals = {key: (time, getattr(settings.objectives, key)) for key, time in restored.measured(found[-1]).items()}
+    missed = {restored.MEASURES[key]: f"{exact(time)}, above its goal of {exact(goal)}" for key, (time, goal) in goals.items() if time > goal}
+    if verdict is not Verdict.GOOD:
+        return failed(records, f"last drill: {text}", _DRILL, found[-1].time), missed
+    return proven(records, f"last drill: {text}", found[-1].time), missed | ({} if "rto" in goals else {"RTO": "not measured"})
+
+
+@_with_backups
+def backups(records: Records, settings: Settings) -> Iterator[Fact]:
+    """A backup that exists is configured. It is proven once a drill has restored it."""
+    drill, _ = _drill(records, settings)
+    holds = proven if drill.at and not drill.fix else configured
+    for check in task.backup_status({"site": records.site}, True, lambda _line: None).checks:
+        subject, verdict = f"backup of {check['subject']}", Verdict(check["verdict"])
+        if check["check"] == task.DRILL:
+            yield drill if verdict in (Verdict.GOOD, Verdict.BAD) else configured(records, f"not proven by a drill: {check['reason']}")
+        elif verdict is Verdict.GOOD:
+            yield holds(subject, check["reason"])
+        else:
+            yield (failed if verdict is Verdict.BAD else unknown)(subject, check["reason"], "run playbooks/backup.yml")
+
+
+@_with_backups
+def plan(records: Records, settings: Settings) -> Iterator[Fact]:
+    """The plan is rebuild.yml. It needs a store and a key that outlive the cluster and this machine. A drill rehearses only its part with the data."""
+    if isinstance(settings.store, Folder):
+        yield failed(records, "its backups are in a folder of this machine, and are lost with it", f"set {NAME}.store.bucket")
+    if not settings.recipients:
+        yield failed(records, "no person has a key to its backups", f"fill in {NAME}.recipients")
+    drill, _ = _drill(records, settings)
+    standby = f", and failover.yml does so in {settings.standby_region}" if settings.standby_region else ""
+    yield drill if drill.fix else configured(records, f"rebuild.yml builds it again from its backups{standby}; {drill.text}", drill.at)
+
+
+@_with_backups
+def goals(records: Records, settings: Settings) -> Iterator[Fact]:
+    drill, missed = _drill(records, settings)
+    yield from (failed(records, f"the {name} of the last drill was {text}", "see docs/drills.md, then " + _DRILL, drill.at) for name, text in missed.items())
+    wanted = f"the goals are RPO {exact(settings.objectives.rpo)} and RTO {exact(settings.objectives.rto)}"
+    if drill.fix or not missed:
+        yield drill if drill.fix else proven(records, f"{wanted}; {drill.text}", drill.at)

@@ -1,0 +1,137 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Judge what surrounds the services: connections, readiness, secrets, resources, the gateway and the company's login."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+from ssl import SSLCertVerificationError
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh as istio
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc.provider import PREFIX
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, proven, unknown
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import saved
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records, Service
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import PASS
+
+_AGAIN = "run site.yml"
+_ONLY_READ = "its settings were read"
+_NO_PAGE = "/.well-known/slipway-audit"  # a request for a real page might change the service's data
+_NO_BINDING = ("dns", "route")
+
+
+def network(records: Records) -> Iterator[Fact]:
+    def of(service: Service) -> Iterator[Fact]:
+        found = saved.of(records, service, "network")
+        if found and judge.UNENFORCED in found.reason:
+            yield failed(service, found.reason, "use a network plugin that enforces policies", datetime.fromisoformat(found.at))
+        else:
+            yield saved.tried(configured(service, _ONLY_READ), found, "network")
+
+    return records.each(of)
+
+
+def mesh(records: Records) -> Iterator[Fact]:
+    """A mesh that Slipway did not set up is judged by its pods alone."""
+    if not records.given.get("mesh"):
+        return
+    kinds = (istio.AUTHENTICATION, istio.AUTHORIZATION)
+    if not istio.is_closed(one for kind in kinds if (one := records.client.get(kind, records.namespace, istio.GATE))):
+        yield failed(records, "its services accept plain text, or every caller in the mesh", f"{_AGAIN} without slipway_mesh_mode, and read its warnings")
+        return
+    yield from records.each(lambda service: [saved.tried(configured(service, "mutual TLS is strict"), saved.of(records, service, "mesh"), "mesh")])
+
+
+def readiness(records: Records) -> Iterator[Fact]:
+    return records.each(lambda service: [saved.tried(configured(service, _ONLY_READ), saved.of(records, service, "readiness"), "readiness")])
+
+
+def _delivered(records: Records, service: Service, text: str) -> tuple[Fact, bool]:
+    """Check that the Secrets that were delivered for a service exist. Also tell whether it has any."""
+    names = {one["secret"] for one in records.result("secrets").get("delivered", []) if one["service"] == service.name}
+    there = {one["metadata"]["name"] for one in records.scene.cluster.of("Secret", records.namespace)} if names else set()
+    lost = ", ".join(sorted(names - there))
+    return failed(service, f"its Secret {lost} is gone", _AGAIN) if lost else configured(service, text), bool(names)
+
+
+def secrets(records: Records) -> Iterator[Fact]:
+    stores = {"aws": "AWS Secrets Manager", "vault": "Vault", "local": f"the store in namespace {records.site['store_namespace']}"}
+    store = stores.get(records.result("secrets").get("provider", ""))
+
+    def of(service: Service) -> Iterator[Fact]:
+        read, has_any = _delivered(records, service, f"its Secrets come from {store}")
+        if has_any:
+            yield saved.tried(read, saved.of(records, service, "secrets"), "secrets")
+
+    if store:
+        yield from list(records.each(of)) or [configured(records, f"{store} keeps secrets, and no service needs one")]
+
+
+def catalogue(records: Records) -> Iterator[Fact]:
+    def of(service: Service) -> Iterator[Fact]:
+        asked = ", ".join(f"{name} ({one['type']})" for name, one in service.score["resources"].items() if one["type"] not in _NO_BINDING)
+        read, has_any = _delivered(records, service, f"its score.yaml asks for {asked or 'no resource'}")
+        found = saved.of(records, service, "network")
+        answered = found and found.verdict == PASS and has_any and not read.fix
+        yield proven(service, f"{read.text}, and its bindings answered its pod", datetime.fromisoformat(found.at)) if found and answered else read
+
+    return records.each(of)
+
+
+def https(records: Records) -> Iterator[Fact]:
+    """An address that this machine can't reach is no fault of the cluster, so it only proves nothing."""
+
+    def of(service: Service) -> Iterator[Fact]:
+        url = records.result("release").get("services", {}).get(service.name, {}).get("url") or ""
+        if not url.startswith("https://"):
+            return
+        try:
+            Site(url, records.ca_file).get(_NO_PAGE)
+            yield proven(service, f"{url} answered, with a certificate that is valid for it")
+        except SSLCertVerificationError as error:
+            yield failed(service, f"the certificate of {url} is not trusted: {error.verify_message}", "run playbooks/certificates.yml -e renew=true")
+        except FAILURES as error:
+            yield configured(service, f"not proven: {url} does not answer this machine ({type(error).__name__})")
+
+    return records.each(of, together=True)
+
+
+def gateway(records: Records) -> Iterator[Fact]:
+    made = records.result("ingress")
+    open_ = sorted(name for name, score in records.given["services"].items() if score["routes"] and score.get("login") is None)
+    guarded = any(score["routes"] for score in records.given["services"].values()) and not open_
+    if guarded:
+        yield configured(records, "each route asks for the company's login")
+    elif made.get("provider") == "aws":
+        text = f"the load balancer limits no rate, and {', '.join(open_) or 'its services'} ask for no login; Slipway does not manage or read AWS WAF"
+        yield unknown(records, text, "add a rate rule of AWS WAF to the load balancer and attest that, or set metadata.slipway.login in each score.yaml")
+    elif made.get("provider") == "existing":
+        text = f"{', '.join(open_) or 'its services'} ask for no login, and Slipway does not read the rate limits of your own gateway"
+        yield unknown(records, text, "limit the rate at the gateway and attest that, or set metadata.slipway.login in each score.yaml")
+    elif made.get("provider") == "local":
+        files = [one.get("data") or {} for one in records.scene.cluster.of("ConfigMap", made["namespace"]) if one["metadata"]["name"] == "gateway"]
+        if any("rateLimit" in each.get("entrypoints.yml", "") for each in files):
+            yield configured(records, "the gateway routes by host and path, and limits the rate of each client")
+        else:
+            yield failed(records, f"the gateway limits no rate, and {', '.join(open_) or 'its services'} ask for no login", "set ingress_rate_average")
+
+
+def sign_on(records: Records) -> Iterator[Fact]:
+    """The API server of an existing cluster is its owner's. IAM roles may come from the company's login, too, which only a person knows."""
+    login, fix = records.given["login"], f"fill in slipway_login (docs/login.md), and {_AGAIN}"
+    groups = [one["group"] for one in login.get("access") or ()]
+    if not records.result("eks") and not records.result("kind"):
+        return
+    if not groups:
+        yield unknown(records, "only IAM roles have access", fix) if records.result("eks") else failed(records, "only its kubeconfig has access", fix)
+        return
+    cluster = records.scene.cluster
+    bindings = [*cluster.everywhere("ClusterRoleBinding"), *cluster.everywhere("RoleBinding")]
+    bound = {each["name"] for one in bindings for each in one.get("subjects") or () if each["kind"] == "Group"}
+    unbound = [group for group in groups if (login.get("prefix") or PREFIX) + group not in bound]
+    yield from (failed(f"group {group}", "has no rights in the cluster", _AGAIN) for group in unbound)
+    if not unbound:
+        yield configured(records, f"the groups {', '.join(groups)} of {login['issuer_url']} have their rights")

@@ -1,0 +1,51 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The judges of this package by the key of their item, and the probes that act."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import delivery, images, observed, recovery, services
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import judge
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+
+JUDGES: Mapping[str, Callable[[Scene], Iterable[Fact]]] = {
+    "network-policies": judge(services.network),
+    "images-scanned": judge(images.scanned),
+    "images-signed": judge(images.signed),
+    "health-checks": judge(services.readiness),
+    "backups": judge(recovery.backups),
+    "logs": judge(observed.logs),
+    "metrics": judge(observed.metrics),
+    "dashboards": judge(observed.dashboards),
+    "alerts": judge(observed.alerts),
+    "tests": judge(images.tested),
+    "pipeline-scan": judge(delivery.pipeline_scan),
+    "rollback": judge(delivery.rollback),
+    "approval": judge(delivery.approval),
+    "as-code": judge(delivery.as_code),
+    "environments": judge(delivery.environments),
+    "recovery-plan": judge(recovery.plan),
+    "recovery-goals": judge(recovery.goals),
+    "build-pipeline": judge(images.built),
+    "deploy-pipeline": judge(delivery.deployed),
+    "registry": judge(images.registry),
+    "secret-store": judge(services.secrets),
+    "ingress": judge(services.https),
+    "api-gateway": judge(services.gateway),
+    "service-mesh": judge(services.mesh),
+    "catalogue": judge(services.catalogue),
+    "single-sign-on": judge(services.sign_on),
+}
+
+PROBES: Mapping[str, str] = {
+    "network": "opens connections from a pod of each service, and starts a copy of that pod in a namespace that it creates and removes",
+    "mesh": "starts two pods beside each service, and admits them to it for a minute; without slipway_mesh, it does nothing",
+    "readiness": "makes one pod of each service unready for some seconds, while it sends requests to the service",
+    "secrets": "runs a program in a pod of each service, which compares its secrets with the store by their hashes",
+    "observability": "sends 20 requests to each service, and looks for them in metrics, logs and traces",
+    "alert": "sends a test alert, which pages the receivers of Slipway's Alertmanager; on AWS, or with a team's own stack, it does nothing",
+}
+"""The name of each probe that acts, and a sentence on what it does to the cluster. All but the last are checks of verify.yml."""

@@ -1,0 +1,153 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of ``audit``, from which the table, the page, JSON and JUnit are made. Pure functions."""
+
+from __future__ import annotations
+
+import json
+import textwrap
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass
+from datetime import datetime
+from typing import Any
+from xml.etree import ElementTree
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import stored, table
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.credentials import without_login
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import HOLDS, Answer, State
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+
+FORMAT = stored.Format("audit")
+_SHOWN = 30  # faults of an item in the terminal
+_WIDTH = 150
+
+
+@dataclass(frozen=True)
+class Result:
+    environment: str
+    server: str
+    namespaces: list[str]
+    time: str
+    probes: list[str]
+    requests: int
+    counts: dict[str, int]
+    holding: int
+    answers: list[dict[str, Any]]
+    files: Sequence[str] = ()
+    warnings: Sequence[str] = ()
+    changed: bool = False
+
+    @property
+    def summary(self) -> str:
+        return f"{self.holding} of {len(self.answers)} items hold: {', '.join(f'{count} {state}' for state, count in self.counts.items() if count)}"
+
+
+def of(answers: Sequence[Answer], scene: Scene, environment: str, warnings: Sequence[str]) -> Result:
+    return Result(
+        environment=environment,
+        server=without_login(scene.cluster.client.host),
+        namespaces=list(scene.namespaces),
+        time=str(stamp(scene.now)),
+        probes=sorted(scene.probes),
+        requests=scene.cluster.client.requests,
+        counts={str(state): sum(one.state is state for one in answers) for state in reversed(State)},
+        holding=sum(one.state in HOLDS for one in answers),
+        answers=[_row(one, scene.now) for one in answers],
+        warnings=list(warnings),
+    )
+
+
+def _row(answer: Answer, now: datetime) -> dict[str, Any]:
+    item = answer.item
+    evidence = [
+        {"state": str(one.state), "object": one.subject, "text": one.text, "fix": one.fix, "time": stamp(one.at or now), "age": age(_since(one.at, now))}
+        for one in answer.facts
+    ]
+    fix = answer.fix
+    if answer.state is State.UNKNOWN and item.attestable and not answer.facts[0].fix:
+        fix += f"; if that is done, sign a statement about {item.key}"
+    named = {"number": item.number, "item": item.key, "group": item.group, "title": item.title, "same_as": item.same_as}
+    seconds = _since(answer.at, now)
+    return named | {"state": str(answer.state), "time": stamp(answer.at), "age_seconds": seconds, "age": age(seconds), "fix": fix, "evidence": evidence}
+
+
+def _since(moment: datetime | None, now: datetime) -> int:
+    return max(0, int((now - (moment or now)).total_seconds()))
+
+
+def age(seconds: int) -> str:
+    size, unit = next(((size, unit) for size, unit in ((86_400, "d"), (3600, "h"), (60, "min")) if seconds >= size), (0, ""))
+    return f"{seconds // size} {unit}" if size else "now"
+
+
+def lines(result: Result) -> Iterator[str]:
+    """Yield the fixes first, so that the table stays on the screen."""
+    own = [one for one in result.answers if not one["same_as"]]
+    if gaps := [(str(one["number"]), one["item"], one["fix"]) for one in own if one["state"] == State.UNKNOWN]:
+        yield from [*table.lines(("", "UNKNOWN", "FIX"), gaps, right=[0]), ""]
+    for one in own:
+        if one["state"] == State.FAILED:
+            yield from _faults(one)
+    rows = [(str(one["number"]), one["item"], one["state"], one["age"], _gist(one)) for one in result.answers]
+    yield ""
+    yield from table.lines(("", "ITEM", "STATE", "AGE", "EVIDENCE"), rows, _WIDTH, right=[0])
+    yield ""
+    yield f"{result.summary} (namespaces: {table.cut(', '.join(result.namespaces), 80) or 'none'})"
+
+
+def _gist(one: dict[str, Any]) -> str:
+    if one["same_as"]:
+        return f"see {one['same_as']}"
+    first, more = one["evidence"][0], sum(each["state"] == one["state"] for each in one["evidence"]) - 1
+    return f"{f'(1 of {more + 1}) ' if more else ''}{first['object']}: {first['text']}"
+
+
+def _faults(one: dict[str, Any]) -> Iterator[str]:
+    facts = [each for each in one["evidence"] if each["state"] == State.FAILED]
+    fixes = [each["fix"] or one["fix"] for each in facts[:_SHOWN]]
+    yield f"{one['number']} {one['item']}: {one['state']}"
+    for each, fix, following in zip(facts, fixes, [*fixes[1:], None], strict=False):
+        yield from _wrapped(f"{each['object']}: {each['text']}", "    ")
+        if fix != following:
+            yield f"      fix: {fix}"
+    if len(facts) > _SHOWN:
+        yield f"    and {len(facts) - _SHOWN} more, which the page lists"
+
+
+def _wrapped(text: str, indent: str) -> list[str]:
+    return textwrap.wrap(printable(text), _WIDTH, initial_indent=indent, subsequent_indent=indent + "  ", break_long_words=False, break_on_hyphens=False)
+
+
+def document(result: Result) -> dict[str, Any]:
+    return {stored.FIELD: FORMAT.version} | {key: value for key, value in asdict(result).items() if key not in ("files", "changed")}
+
+
+def as_json(result: Result) -> str:
+    return json.dumps(document(result), indent=2) + "\n"
+
+
+def as_junit(result: Result) -> str:
+    """A test case for each item. Unknown is an error, so that no pipeline takes it for a pass; waived is skipped."""
+    tags = {State.FAILED: ("failure", "failures"), State.UNKNOWN: ("error", "errors"), State.WAIVED: ("skipped", "skipped")}
+    totals = {"tests": str(len(result.answers))} | {total: str(result.counts[state]) for state, (_, total) in tags.items()}
+    root = ElementTree.Element("testsuites", totals)
+    suite = ElementTree.SubElement(root, "testsuite", totals, name=printable(f"audit of {result.environment or result.server}"), timestamp=result.time[:-1])
+    for one in result.answers:
+        case = ElementTree.SubElement(suite, "testcase", classname=f"audit.{one['group'].lower()}", name=f"{one['number']:02} {one['item']}: {one['title']}")
+        said = (
+            f"{each['state']} ({each['age']}): {each['object']}: {each['text']}" + (f"; fix: {each['fix']}" if each["fix"] else "") for each in one["evidence"]
+        )
+        if one["state"] in tags:
+            inner = ElementTree.SubElement(case, tags[one["state"]][0], message=_xml(f"{_gist(one)}; fix: {one['fix']}"))
+        else:
+            inner = ElementTree.SubElement(case, "system-out")
+        inner.text = "\n".join(map(_xml, said))
+    ElementTree.indent(root)
+    return ElementTree.tostring(root, encoding="unicode", xml_declaration=True) + "\n"
+
+
+def _xml(text: str) -> str:
+    """XML has no place for control characters, nor for these two."""
+    return printable(text).replace("\ufffe", "\\ufffe").replace("\uffff", "\\uffff")

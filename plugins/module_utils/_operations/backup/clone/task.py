@@ -1,0 +1,48 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``backup_clone``."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import databases, files, plan, source
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Site, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.task import Prepared
+
+PLAYBOOK = "clone"
+_CARRIERS: Mapping[str, Callable[[Site, Site, plan.Step, str], None]] = {"postgres": databases.carry}
+"""Each makes the masked copy with a label. All other kinds keep their data on a claim."""
+
+
+def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -> Prepared:
+    site, name, project_dir = site_of(params["site"], progress, with_store=False), params["source"], Path(params["project_dir"])
+    plan.check_allowed(site.environment, name, params["settings"])
+    swaps, asked = Swaps.of(site), {"from": name, "service": params["service"], "resource": params["resource"]}
+    if begun := swaps.interrupted(PLAYBOOK, asked):
+        progress(f"An earlier run began to {begun.action}; this run finishes that")
+        return Prepared(begun.action, begun.name)
+    parts = declared(site.results)
+    scripts, wanted = plan.masks(params["settings"], parts, project_dir), chosen(parts, params["service"], params["resource"])
+    origin = source.reach(name, project_dir, site, {"backup", "registry", *(part.role for part in parts)})
+    steps, lines = plan.steps(wanted, declared(origin.results), scripts, params["settings"]["leave"])
+    if not steps:
+        raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))
+    action = plan.action(name, steps)
+    if check_mode:
+        for line in lines:
+            progress(line)
+        return Prepared(action)
+    with swaps.preparing([step.part for step in steps], action, PLAYBOOK, asked) as swap:
+        for step in steps:
+            with Ticker(progress).during(f"Copying {step.part.name} from {name}"):
+                _CARRIERS.get(plan.family(step.part), files.carry)(origin, site, step, swap.label)
+    return Prepared(action, swap.name)

@@ -1,0 +1,30 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The option ``site``, from which a module opens the environment for the kinds of parts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Site
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import opened
+
+OPTION: dict[str, Any] = {"site": {"type": "dict", "required": True}}
+"""The lookup ``site`` returns it. Documented in the fragment ``site``."""
+
+
+def site_of(option: Mapping[str, Any], progress: Progress, with_store: bool = True, check_mode: bool = False) -> Site:
+    """Raise if backups are off, or their store can't be used. Without ``with_store``, only the steps beside the live data work."""
+    store = opened(Given.of(option["backups"]), progress, check_mode) if with_store else None
+    if store and option.get("history"):
+        store = store.at(option["history"])
+    defaults = {name: each.get("default") for name, each in connection.OPTIONS.items()}
+    state = option["state"]
+    params = {**defaults, **option["aws"], **option, "kubeconfig": state["kubeconfig"]}
+    return Site(state["environment"], Path(state["kubeconfig"]), Results.among(option["results"]).by_role, store, progress, params)

@@ -1,0 +1,195 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Start the released image of each service that has saved data against the copies, together with the services and servers that it needs."""
+
+from __future__ import annotations
+
+import base64
+import re
+import shlex
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrations, primaries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, NAME
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import twins
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import POD, Sandbox
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.twins import Original
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Part
+
+_SERVICE, _JOB, _POLICY = BUILT_IN["", "v1", "Service"], BUILT_IN["batch", "v1", "Job"], BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
+_DEPLOYMENT, _STATEFUL_SET = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["apps", "v1", "StatefulSet"]
+_SECRET, _CRON_JOB = BUILT_IN["", "v1", "Secret"], BUILT_IN["batch", "v1", "CronJob"]
+_ADDRESS = re.compile(r"[0-9.]+|.*:.*")
+_LOGIN = {"PGUSER": "username", "PGPASSWORD": "password", "PGDATABASE": "database"}
+_IN_CLUSTER = re.compile(r"([a-z0-9-]+)\.([a-z0-9-]+)\.svc(\.cluster\.local)?")
+
+Settings = Mapping[tuple[str, str, str], Object]
+"""Secrets and ConfigMaps by namespace, kind and name."""
+Saved = Mapping[tuple[str, str], Mapping[str, bytes]]
+"""The entries of the Secrets in the store, by namespace and name."""
+
+
+@dataclass(frozen=True)
+class Released:
+    """The live workloads at the start of the drill, so that a release during it changes nothing. ``servers``: by the host in their binding."""
+
+    services: Sequence[Original]
+    servers: Mapping[str, Original]
+    settings: Settings
+
+
+def read(client: Client, namespace: str, wanted: Collection[str], left_out: Collection[str]) -> Released:
+    """Read the services that are ``wanted``, and all that they call."""
+    deployments, jobs, policies = client.map(lambda kind: client.find(kind, namespace, labels=labels.selector("")), (_DEPLOYMENT, _JOB, _POLICY))
+    deployments = primaries.serving(deployments, primaries.lookup(client, namespace))
+    web = {labels.of(each)[labels.NAME]: each for each in deployments if labels.of(labels.template(each)).get(labels.COMPONENT) == "service"}
+    names = with_callees(wanted, policies, web.keys() - set(left_out))
+    services = [twins.of_service(_original(client, namespace, name, web[name]), _migration(name, web[name], jobs, deployments)) for name in names]
+    settings = _settings(client, services)
+    hosts = {host for each in settings.values() if (host := host_of(each))}
+    servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
+    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))})
+
+
+def with_callees(wanted: Collection[str], policies: Sequence[Object], available: Collection[str]) -> list[str]:
+    """Return the wanted services and those that they call, also indirectly, as far as they are available."""
+    calls = {
+        (needs.service_of(spec), needs.service_of(peer))
+        for spec in (each["spec"] for each in policies)
+        for rule in spec.get("egress") or ()
+        for peer in rule.get("to") or ()
+        if "namespaceSelector" not in peer
+    }
+    found: set[str] = set()
+    fresh = set(wanted)
+    while fresh := {name for name in fresh - found if name in available}:
+        found |= fresh
+        fresh = {callee for caller, callee in calls if caller in fresh}
+    return sorted(found)
+
+
+def host_of(setting: Object) -> str:
+    """Return the host in a binding; "" for other Secrets and for ConfigMaps."""
+    return _decoded(setting).get("host", b"").decode() if setting.get("type", "").startswith(BINDING) else ""
+
+
+def _original(client: Client, namespace: str, name: str, workload: Object) -> Original:
+    service = client.get(_SERVICE, namespace, name)
+    return Original(namespace, name, labels.template(workload)["spec"], service["spec"]["ports"] if service else ())
+
+
+def _migration(name: str, workload: Object, jobs: Sequence[Object], deployments: Sequence[Object]) -> Object | None:
+    """Return the pod of the migration that the running image has passed, or that an earlier image has passed for it."""
+    images = [each["image"] for each in labels.template(workload)["spec"]["containers"]]
+    own = [each for each in jobs if (labels.of(each)[labels.NAME], labels.process(labels.of(each))) == (name, "migrate") and each["status"].get("succeeded")]
+    own.sort(key=lambda each: each["metadata"]["creationTimestamp"])
+    if same := [each for each in own if _image(each) in images]:
+        return dict(labels.template(same[-1])["spec"])
+    if not own or not migrations.inputs_of(own[0]) or _image(own[0]) in map(_image, deployments):  # the last: a new version in a rollout
+        return None
+    spec = labels.template(own[0])["spec"]
+    return {**spec, "containers": [spec["containers"][0] | {"image": images[0]}]}  # its own image may have left the registry
+
+
+def _image(workload: Object) -> str:
+    return str(labels.template(workload)["spec"]["containers"][0]["image"])
+
+
+def _server(client: Client, host: str) -> Original | None:
+    """Return the workload behind a Service of the cluster, without its exporter of metrics; None for another host."""
+    named = _IN_CLUSTER.fullmatch(host)
+    service = client.get(_SERVICE, named[2], named[1]) if named else None
+    if not (named and service and service["spec"].get("selector")):
+        return None
+    for workload in needs.live(client, named[2], (_DEPLOYMENT, _STATEFUL_SET)):
+        template = labels.template(workload)
+        if selects({"matchLabels": service["spec"]["selector"]}, labels.of(template)) and "volumeClaimTemplates" not in workload["spec"]:
+            return Original(named[2], named[1], template["spec"] | {"containers": template["spec"]["containers"][:1]}, service["spec"]["ports"])
+    return None
+
+
+def _settings(client: Client, originals: Sequence[Original]) -> Settings:
+    keys = sorted({(each.namespace, kind, name) for each in originals for kind, name in each.reads})
+    found = client.map(lambda key: client.get(BUILT_IN["", "v1", key[1]], key[0], key[2]), keys)
+    return {key: live for key, live in zip(keys, found, strict=True) if live}  # a pod names a missing one, unless it is optional
+
+
+def unsaved(client: Client, namespace: str, saved: Saved) -> list[str]:
+    """Return the Secrets that running services read from the secret store, and that the backups lack or have with other values."""
+    used = needs.Needs(tuple(needs.live(client, namespace, (_DEPLOYMENT, _CRON_JOB), labels.selector("")))).secrets
+    live = {each["metadata"]["name"]: _decoded(each) for each in client.find(_SECRET, namespace, NAME)}
+    return sorted(name for name in used & live.keys() if saved.get((namespace, name)) != live[name])
+
+
+def fence(box: Sandbox, namespace: str, pod: str) -> Object:
+    """Start the fence with the image of a pod of PostgreSQL, and return its manifest without waiting."""
+    live = box.client.get(POD, namespace, pod)
+    if live is None:
+        raise NotFound(f"the pod {namespace}/{pod} does not exist, and the drill takes its tools from that image: run site.yml")
+    original = twins.tools(live)
+    for each in _settings(box.client, [original]).values():
+        box.put(twins.settings(each, each["data"]))
+    box.put(manifest := twins.fence(original))
+    return manifest
+
+
+def log_in(run: execute.Execute, namespace: str, access: Mapping[str, str], binding: Mapping[str, bytes]) -> None:
+    """Log in to a copy of a database of PostgreSQL, from the fence. The other servers take their users from the saved secrets when they start."""
+    variables = {name: binding[key].decode() for name, key in _LOGIN.items()}
+    variables |= {"PGHOST": access["host"], "PGPORT": access.get("port") or binding["port"].decode(), "PGSSLMODE": "require", "PGCONNECT_TIMEOUT": "30"}
+    script = f"export {shlex.join(f'{name}={value}' for name, value in variables.items())}; exec psql -X --no-password -c SELECT </dev/null\n"
+    try:
+        run(execute.Target(namespace, twins.FENCE, twins.FENCE), ["busybox", "sh"], 60, script.encode())
+    except CommandFailed as error:
+        if answers.is_missing(error):
+            raise
+        raise Denied(f"the saved login does not open the copy: {' '.join(error.facts.get('last_lines') or [error.message])}") from None
+
+
+def start(box: Sandbox, released: Released, copies: Mapping[Part, Copy], saved: Saved, fence: Object, seconds: int) -> None:
+    """Return when all services are ready. ``fence``: the running pod."""
+    served = {part.name: copy.access for part, copy in copies.items() if "host" in copy.access}
+    hosts = {host: served[name]["host"] for (_, _, name), each in released.settings.items() if name in served and (host := host_of(each))}
+    addresses = {host: copy for host, copy in hosts.items() if _ADDRESS.fullmatch(copy)}
+    dns = addresses != hosts
+    box.client.map(box.put, [twins.settings(each, data_of(each, saved, served)) for each in released.settings.values()])
+    servers = [server for host, server in released.servers.items() if host not in hosts]
+    for each in (*servers, *released.services):
+        if each.ports:
+            addresses |= dict.fromkeys(each.hosts(short=each not in servers), box.put(twins.service(each))["spec"]["clusterIP"])
+    for wave in filter(None, (servers, released.services)):
+        box.run([twins.pod(each, _claims(each, copies), addresses, fence, 3 * seconds, dns) for each in wave], seconds)
+
+
+def data_of(live: Object, saved: Saved, served: Mapping[str, Mapping[str, str]]) -> Mapping[str, str]:
+    """Return the data for the copy of a Secret or a ConfigMap: the saved values, and in a binding what differs for the restored server."""
+    if live["kind"] != "Secret":
+        return dict(live.get("data") or {})
+    name = live["metadata"]["name"]
+    values = dict(saved.get((live["metadata"]["namespace"], name)) or _decoded(live))
+    access = {key: value.encode() for key, value in served.get(name, {}).items()} if host_of(live) else {}
+    if access and not _ADDRESS.fullmatch(served[name]["host"]):  # the copy's certificate has its own name
+        old, new = (b":".join((each["host"], each.get("port", values["port"]))) for each in (values, access))
+        values = {key: value.replace(old, new) for key, value in values.items()} | {key: access[key] for key in ("host", "port") if key in access}
+    values |= {"ca.crt": access["ca.crt"]} if "ca.crt" in access else {}
+    return {key: base64.b64encode(value).decode() for key, value in values.items()}
+
+
+def _decoded(secret: Object) -> dict[str, bytes]:
+    return {key: base64.b64decode(value) for key, value in (secret.get("data") or {}).items()}
+
+
+def _claims(original: Original, copies: Mapping[Part, Copy]) -> dict[str, str]:
+    found = {
+        part.claim: copy.access.get("claim", "") for part, copy in copies.items() if part.namespace == original.namespace and part.claim in original.claims
+    }
+    if missing := sorted(claim for claim, copy in found.items() if not copy):
+        raise NotFound(f"the copy of the claim {original.namespace}/{missing[0]} has no claim that {original.name} could mount")
+    return found

@@ -1,0 +1,189 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``backup_drill``."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, Denied, InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.task import changing
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox, services
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.data import Data
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.outcome import ENVIRONMENT, Measured, Outcome, shared_fate
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import Sandbox
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Part, Site, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import saved
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, opened
+
+_NAMED = 5
+_ENVIRONMENT = "slipway.platform/environment"
+
+
+@dataclass(frozen=True)
+class Result:
+    """``outcome``: empty in check mode. ``report``: the failed checks with their causes."""
+
+    outcome: dict[str, Any]
+    lines: list[str]
+    report: str
+    warnings: list[str]
+    changed: bool = False
+
+
+def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    params = plain(params, "options")
+    given, site = Given.of(params["site"]["backups"]), site_of(params["site"], progress, with_store=False)
+    _check(params)
+    outcome = Outcome(given.environment, "person" if given.key else "environment", site.clock, site.clock.now())
+    outcome.parts = [Measured(part) for _, same in by_kind(declared(site.results), site) for part in same]
+    client = Client(connect(site.kubeconfig))
+    site = replace(site, store=_store(given, outcome, progress))
+    secrets = _look(client, site, params, outcome)
+    if check_mode:
+        progress(f"Would restore {', '.join(each.part.name for each in outcome.parts) or 'nothing'} into the namespace {params['namespace']}")
+        outcome.check_known()
+        return Result({}, [], outcome.report(), outcome.warnings())
+    if site.store and outcome.parts:
+        with sandbox.opened(client, Kubectl.find(site.kubeconfig, params["namespace"], progress), site.clock, progress) as box:
+            Drill(site, box, outcome, secrets).run(given.settings.skip_start, params["timeout"])
+    outcome.judge(given.settings.objectives)
+    for line in (lines := outcome.table()):
+        progress(line)
+    outcome.check_known()
+    return Result(outcome.to_json(), lines, outcome.report(), outcome.warnings())
+
+
+def _check(params: Mapping[str, Any]) -> None:
+    if not params["home"]:
+        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
+    if params["site"]["history"]:
+        raise InvalidInput("a drill compares the backups with the live data, so it reads only the current history: leave out history")
+    if params["timeout"] < 1:
+        raise InvalidInput(f"timeout is {params['timeout']}: write the seconds in which the services must start, such as 600")
+
+
+def _store(given: Given, outcome: Outcome, progress: Progress) -> Store | None:
+    """Return the store, or None if it can't be used. A person's wrong key is only bad input, and must not close the gate."""
+    try:
+        with outcome.recovering():
+            store = opened(given, progress)
+    except SlipwayError as error:
+        if given.key and isinstance(error, InvalidInput | Denied):
+            raise
+        outcome.note(ENVIRONMENT, "store", [error.message], Verdict.UNKNOWN if answers.is_missing(error) else Verdict.BAD)
+        return None
+    outcome.history = store.history
+    outcome.note(ENVIRONMENT, "store", shared_fate(given.settings.store, given.aws if given.eks else {}), Verdict.NOT_YET)
+    return store
+
+
+def _look(client: Client, site: Site, params: Mapping[str, Any], outcome: Outcome) -> services.Saved:
+    """Check that the backups leave out no claim and no secret, and return the saved secrets."""
+    secrets: services.Saved = {}
+    home, parts = Home.of(params["home"]), declared(site.results)
+    before = changing(home, home.store())
+    guests = [each["name"] for each in site.results.get("guests", {}).get("environments", ())]
+    unknown = claims.undeclared(client, parts, searched(home, [*params["own_namespaces"], *(part.namespace for part in parts)], client, guests))
+    step = f"list it in {NAME}.claims, as saved or as dispensable, and run site.yml"
+    outcome.note(ENVIRONMENT, "claims", [f"nobody saves the claim {_named(unknown)}: {step}"] if unknown else [])
+    if site.params.get("rds_name") and "backups" not in site.results.get("postgres", {}):  # RDS has no claim that would show this
+        outcome.note(ENVIRONMENT, "databases", ["the role postgres has not declared the databases of RDS yet, so none was restored: run site.yml"])
+    missing: list[str] = []
+    if site.store:
+        with outcome.checking("secrets", ENVIRONMENT):
+            with outcome.recovering():
+                secrets = saved.newest(site.store).mounted()
+            missing = services.unsaved(client, site.params["services_namespace"], secrets)
+            outcome.note(ENVIRONMENT, "secrets", [f"the store lacks today's value of the secret {_named(missing)}: run backup.yml"] if missing else [])
+    # A run declares its claims and saves its secrets at its end.
+    if (unknown or missing) and (run := before or changing(home, home.store())):
+        raise Busy(f"another run is changing the environment, and has not saved it yet: {run}\n  Repeat the drill when that run has ended", **NOT_YET)
+    return secrets
+
+
+def searched(home: Home, own: Sequence[str], client: Client, known: Collection[str] = ()) -> list[str]:
+    """Return the namespaces whose claims must be declared. In a cluster that the environment has made, those are all except the ones of its guests.
+
+    ``known``: guests that may have no release yet, which would label their namespace.
+    """
+    found = {home.services_namespace, *own}
+    if home.provider != "existing" and home.lease in ("", home.environment) and not home.host:
+        every = {each["metadata"]["name"]: claims.labels_of(each).get(_ENVIRONMENT, "") for each in client.find(NAMESPACE)}
+        guests = {*every.values(), *known} - {"", home.environment}
+        found |= {name for name, owner in every.items() if owner not in guests and not name.endswith(tuple(f"-{guest}" for guest in guests))}
+    return sorted(found - {""})
+
+
+def _named(names: Sequence[str]) -> str:
+    return ", ".join(names[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
+
+
+@dataclass(frozen=True)
+class Drill:
+    """The steps inside the namespace."""
+
+    site: Site
+    box: Sandbox
+    outcome: Outcome
+    secrets: services.Saved
+
+    def run(self, skips: Sequence[str], seconds: int) -> None:
+        outcome, tools = self.outcome, self.site.results.get("postgres", {}).get("psql", {})
+        users = {name for each in outcome.parts for name in each.part.services}
+        skips = sorted(users) if "*" in skips else skips
+        with outcome.checking("drill", ENVIRONMENT), ExitStack() as made:
+            released = services.read(self.box.client, self.site.params["services_namespace"], users, skips)
+            fence = services.fence(self.box, tools.get("namespace", ""), tools.get("pod", ""))
+            data = Data(outcome, self.box.namespace, Ticker(self.site.progress), made)
+            for kind, same in by_kind([each.part for each in outcome.parts], self.site):
+                data.prove(kind, [each for each in outcome.parts if each.part in same])
+            made.callback(self.box.stop)
+            (fence,) = self.box.run([fence], seconds)
+            self._log_in(data.copies)
+            idle = users.intersection(self.site.results.get("release", {}).get("services", ())) - {each.name for each in released.services}
+            for name in sorted(idle):
+                why = f"{NAME}.drill.skip_start names it" if name in skips else "it has no web process"
+                outcome.note(_subject(name), "start", [f"it was not started on the copies, because {why}"], Verdict.NOT_YET)
+            # Services write, so they come after the comparison. Without all its data, a service could only fail for a cause that is known by now.
+            if released.services and len(data.copies) == len(outcome.parts):
+                self._start(released, data.copies, fence, seconds)
+
+    def _log_in(self, copies: Mapping[Part, Copy]) -> None:
+        run = execute.connect(self.site.kubeconfig)
+        for part, copy in copies.items():
+            binding = self.secrets.get((self.site.params["services_namespace"], part.name), {})
+            if binding.get("type") == b"postgresql":
+                with self.outcome.checking("login", part.name):
+                    services.log_in(run, self.box.namespace, copy.access, binding)
+                    self.outcome.note(part.name, "login")
+
+    def _start(self, released: services.Released, copies: Mapping[Part, Copy], fence: Object, seconds: int) -> None:
+        self.outcome.images = {each.name: each.spec["containers"][0]["image"] for each in released.services}
+        subjects = list(map(_subject, self.outcome.images))
+        with self.outcome.checking("start", *subjects), self.outcome.recovering():
+            services.start(self.box, released, copies, self.secrets, fence, seconds)
+            for subject in subjects:
+                self.outcome.note(subject, "start")
+
+
+def _subject(service: str) -> str:
+    return f"service {service}"

@@ -1,0 +1,172 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create a twin of a workload for the drill's namespace: a single pod with the same images and settings, whose connections end at the copies. Pure.
+
+A twin keeps the host names of its bindings, because programs check them against certificates. Its /etc/hosts leads them to the copies.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.pod import SECURITY
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN
+
+TWIN = "slipway.platform/twin"
+FENCE = "fence"
+OPEN_PORT, CLOSED_PORT = 8080, 8081
+"""The pod ``FENCE`` listens on both, and the network policy permits only the first."""
+
+_SMALL = {"limits": {"memory": "64Mi"}, "requests": {"cpu": "10m", "memory": "8Mi"}}
+_LISTEN = f"busybox httpd -p {CLOSED_PORT} -h /proc/sys/debug && exec busybox httpd -f -p {OPEN_PORT} -h /proc/sys/debug"
+# Some networks ignore policies, and others apply them only seconds after a pod has started. The open port shows that the probe itself works.
+_CLOSED = f"""for _ in $(busybox seq 30); do
+  if ! busybox nc -w 5 "$0" {OPEN_PORT} </dev/null; then said="the pods of the drill can't reach each other"
+  elif busybox nc -w 2 "$0" {CLOSED_PORT} </dev/null; then said="the cluster ignores network policies, so the service could reach the world; it was not started"
+  else exit 0; fi
+  busybox sleep 1
+done 2>/dev/null
+echo "$said" >/dev/termination-log
+exit 1
+"""
+# The identity of the live pods opens live data, and their placement refers to pods that are not here.
+_ONLY_LIVE = ("affinity", "serviceAccount", "serviceAccountName", "topologySpreadConstraints")
+_REFERENCES = {"secret": "Secret", "secretRef": "Secret", "secretKeyRef": "Secret"} | dict.fromkeys(
+    ("configMap", "configMapRef", "configMapKeyRef"), "ConfigMap"
+)
+
+
+@dataclass(frozen=True)
+class Original:
+    """A live workload. ``name``: that of its Service, if it has ``ports``. ``spec``: of its pods."""
+
+    namespace: str
+    name: str
+    spec: Object
+    ports: Sequence[Object] = ()
+
+    @property
+    def twin(self) -> str:
+        return renamed(self.namespace, self.name)
+
+    @property
+    def reads(self) -> set[tuple[str, str]]:
+        """Kind and name of the Secrets and ConfigMaps of its pods."""
+        pulling = {("Secret", each["name"]) for each in self.spec.get("imagePullSecrets") or ()}
+        return pulling | {(kind, reference[key]) for kind, reference, key in _references(self.spec)}
+
+    @property
+    def claims(self) -> set[str]:
+        return {volume["persistentVolumeClaim"]["claimName"] for volume in self.spec.get("volumes") or () if "persistentVolumeClaim" in volume}
+
+    def hosts(self, short: bool) -> list[str]:
+        """Return the names by which pods call it. ``short``: also the one for pods of its own namespace."""
+        full = f"{self.name}.{self.namespace}"
+        return [f"{full}.svc.cluster.local", f"{full}.svc", full, *([self.name] if short else [])]
+
+
+def renamed(namespace: str, name: str) -> str:
+    """Return the name of an object's copy. Objects of several namespaces meet in the drill's."""
+    return f"{name[:54].rstrip('-.')}-{hashlib.sha256(f'{namespace}/{name}'.encode()).hexdigest()[:6]}"
+
+
+def of_service(service: Original, migration: Object | None) -> Original:
+    """Leave out the login's proxy, which needs its provider, and run the migration first, as a release does: a copy may be older than the image."""
+    first = migration or {"containers": []}
+    volumes = {each["name"]: each for spec in (first, service.spec) for each in spec.get("volumes") or ()}
+    containers = [each for each in service.spec["containers"] if each["name"] != LOGIN]
+    starting = [*(each | {"name": "slipway-migrate"} for each in first["containers"][:1]), *(service.spec.get("initContainers") or ())]
+    mounted = {mount["name"] for each in (*starting, *containers) for mount in each.get("volumeMounts") or ()}
+    used = [each for name, each in volumes.items() if name in mounted]
+    return replace(service, spec=service.spec | {"containers": containers, "initContainers": starting, "volumes": used})
+
+
+def pod(original: Original, claims: Mapping[str, str], addresses: Mapping[str, str], fence: Object, seconds: int, dns: bool = False) -> Object:
+    """``claims``: the copy of each live claim; the others are empty. ``addresses``: by host name. ``fence``: the running pod. ``seconds``: its lifetime.
+
+    Without ``dns``, other names fail at once, and not after the timeouts of a resolver that the policy blocks.
+    """
+    spec: Object = _copied({key: value for key, value in original.spec.items() if key not in _ONLY_LIVE})
+    for _, reference, key in _references(spec):
+        reference[key] = renamed(original.namespace, reference[key])
+    for container in spec["containers"]:
+        container.get("lifecycle", {}).pop("preStop", None)  # no client needs time to leave
+    by_address: dict[str, list[str]] = {}
+    for host, address in sorted(addresses.items()):
+        by_address.setdefault(address, []).append(host)
+    closed = _tool("slipway-closed", fence["spec"]["containers"][0]["image"], _CLOSED, fence["status"]["podIP"])
+    spec |= {
+        "activeDeadlineSeconds": seconds,
+        "automountServiceAccountToken": False,
+        **({} if dns else {"dnsPolicy": "None", "dnsConfig": {"nameservers": ["127.0.0.1"]}}),
+        "hostAliases": [{"ip": address, "hostnames": hosts} for address, hosts in by_address.items()],
+        "imagePullSecrets": [*_pulling(original), *fence["spec"].get("imagePullSecrets", ())],
+        "initContainers": [closed, *(spec.get("initContainers") or ())],
+        "terminationGracePeriodSeconds": 1,
+        "volumes": [_volume(each, claims) for each in spec.get("volumes") or ()],
+    }
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": original.twin, "labels": {TWIN: original.twin}}, "spec": spec}
+
+
+def service(original: Original) -> Object:
+    ports = [{key: value for key, value in port.items() if key != "nodePort"} for port in original.ports]
+    return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": original.twin}, "spec": {"selector": {TWIN: original.twin}, "ports": ports}}
+
+
+def settings(live: Object, data: Mapping[str, str]) -> Object:
+    """Copy a Secret or a ConfigMap, with this ``data``."""
+    kept = {key: live[key] for key in ("apiVersion", "kind", "type", "binaryData") if key in live}
+    return kept | {"metadata": {"name": renamed(live["metadata"]["namespace"], live["metadata"]["name"])}, "data": dict(data)}
+
+
+def tools(live: Object) -> Original:
+    """Reduce the pod of PostgreSQL's server or client to what ``fence`` needs. Its image has BusyBox and psql, and every environment has it."""
+    kept = {key: live["spec"][key] for key in ("imagePullSecrets", "nodeSelector", "securityContext", "tolerations") if key in live["spec"]}
+    if "openshift.io/scc" in (live["metadata"].get("annotations") or {}):  # OpenShift has chosen the user, for that namespace only
+        kept["securityContext"] = {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}}
+    return Original(live["metadata"]["namespace"], FENCE, kept | {"containers": [_tool(FENCE, live["spec"]["containers"][0]["image"], _LISTEN)]})
+
+
+def fence(original: Original) -> Object:
+    """Return the pod at which each twin tries the network policy before it starts. ``original``: from ``tools``."""
+    spec = original.spec | {"automountServiceAccountToken": False, "imagePullSecrets": _pulling(original), "terminationGracePeriodSeconds": 1}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": FENCE, "labels": {TWIN: FENCE}}, "spec": spec}
+
+
+def _pulling(original: Original) -> list[Object]:
+    return [{"name": renamed(original.namespace, each["name"])} for each in original.spec.get("imagePullSecrets") or ()]
+
+
+def _tool(name: str, image: str, script: str, *arguments: str) -> Object:
+    return {"name": name, "image": image, "command": ["busybox", "sh", "-c", script, *arguments], "resources": _SMALL, "securityContext": SECURITY}
+
+
+def _volume(volume: Object, claims: Mapping[str, str]) -> Object:
+    if "persistentVolumeClaim" not in volume:
+        return volume
+    copy = claims.get(volume["persistentVolumeClaim"]["claimName"])
+    return volume | {"persistentVolumeClaim": volume["persistentVolumeClaim"] | {"claimName": copy}} if copy else {"name": volume["name"], "emptyDir": {}}
+
+
+def _copied(value: Any) -> Any:
+    """Copy a value. Unlike ``copy.deepcopy``, it separates a part that occurs twice, which would else be renamed twice."""
+    if isinstance(value, dict):
+        return {key: _copied(item) for key, item in value.items()}
+    return [_copied(item) for item in value] if isinstance(value, list) else value
+
+
+def _references(value: Any) -> Iterator[tuple[str, Object, str]]:
+    """Yield each reference to a Secret or a ConfigMap: its kind, the reference, and the key that holds the name."""
+    if isinstance(value, list):
+        for item in value:
+            yield from _references(item)
+    elif isinstance(value, dict):
+        for key, item in value.items():
+            if key in _REFERENCES and isinstance(item, dict):
+                yield _REFERENCES[key], item, "secretName" if "secretName" in item else "name"
+            else:
+                yield from _references(item)

@@ -1,0 +1,208 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Save a part with restic, on schedule or now; list its points; and run the Jobs that restore it."""
+
+from __future__ import annotations
+
+import secrets
+import shlex
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from datetime import timedelta
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, Conflict, NotFound, NotReady, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready, wait
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Pod
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import manifests
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import POD
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import CONTAINER, RUN, Source, Work, short
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import points, steps
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Fingerprint, Item, Part, Point, Site
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.restic import Restic
+
+JOB, CRON_JOB = (BUILT_IN["batch", "v1", kind] for kind in ("Job", "CronJob"))
+_GONE_SECONDS = 600
+
+
+def repository(part: Part) -> str:
+    """Return the name of a part's repository. Each has its own, so that no job waits for the lock of another, nor can read another's data."""
+    return short(f"{part.kind}-{part.name}", 40)
+
+
+def fingerprint_of(items: Mapping[str, Any]) -> Fingerprint:
+    return {name: Item(*item) for name, item in items.items()}
+
+
+class Jobs:
+    """The Jobs of an environment. Each runs in the namespace of its part, unless another is named."""
+
+    def __init__(self, site: Site) -> None:
+        self.site = site
+
+    @cached_property
+    def client(self) -> Client:
+        return Client(connect(self.site.kubeconfig), clock=self.site.clock.monotonic, sleep=self.site.clock.sleep)
+
+    def scheduled(self, part: Part, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
+        """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
+        work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
+        cron_job = manifests.cron_job(work, rpo or self.site.store.given.settings.objectives.files_rpo)
+        return [*manifests.needed(work), cron_job], bool(work.access and work.access.changed)
+
+    def save(self, part: Part, source: Source, name: str) -> Point:
+        """Save now. Raise ``Conflict`` with the fact ``empty`` if the source has lost all its data."""
+        work = self._work_to_save(f"{_scheduled_name(part)}-{secrets.token_hex(3)}", part, source, name)
+        self.until_none(
+            lambda: [each for each in needs.live(self.client, part.namespace, [POD], _saving(part)) if each["spec"].get("nodeName")], manifests.SECONDS
+        )
+        # As a Job of the CronJob, it counts as its last success or failure.
+        made = self._run(work, self.client.get(CRON_JOB, part.namespace, _scheduled_name(part)))["point"]
+        return next(point for point in self.points(part) if point.id == made)
+
+    def points(self, part: Part) -> list[Point]:
+        restic = self._restic(part)
+        saved = points.among(restic.snapshots()) if restic.exists() else []
+        return [Point(part.name, each.at, each.name, each.record, each.size) for each in saved]
+
+    def record(self, part: Part, point: Point) -> Mapping[str, Any]:
+        """Return the summary that the job wrote: ``items`` of the source's fingerprint, the ``claim``, and the number of ``moving`` files."""
+        text = self._restic(part).run("dump", "--no-lock", point.id, f"/{points.RECORD}/{steps.SUMMARY}").stdout
+        found: Mapping[str, Any] = read_json(text, f"the record of {part.name}", KEPT)
+        return found
+
+    def last_failure(self, part: Part) -> str:
+        """Return the error of the part's newest backup that has ended; empty if it succeeded."""
+        ended = [(ready.verdict(each), each["metadata"]) for each in self.client.find(JOB, part.namespace, _saving(part))]
+        ended = [(verdict, job) for verdict, job in ended if verdict.state != "waiting"]
+        verdict, job = max(ended, key=lambda each: each[1]["creationTimestamp"], default=(ready.READY, Object()))
+        if verdict.state != "failed":
+            return ""
+        said = self._result(part.namespace, job["name"]).get("error")
+        return str(said or f"kubectl describe job --namespace={part.namespace} {job['name']} tells why")
+
+    def fetch(self, part: Part, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
+        """Restore a point, and compare it with the hashes from its source. Return ``items``, the fingerprint, and ``damage``."""
+        granted = access.grant(self.site.store, namespace or part.namespace, repository(part), read_only=True)
+        return self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "restore", "point": point.id}, granted))
+
+    def fingerprint(self, part: Part, source: Source, label: str, namespace: str = "") -> Fingerprint:
+        return fingerprint_of(self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "fingerprint"}))["items"])
+
+    @contextmanager
+    def holding(self, part: Part, source: Source, label: str) -> Iterator[Programs]:
+        """Yield the way to run programs in a pod that has the data. The pod ends with the block, also after SIGKILL."""
+        work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold"})
+        kubectl = Kubectl.find(self.site.kubeconfig, part.namespace, self.site.progress)
+        delete = shlex.join(kubectl.argv("delete", "job", work.name, "--ignore-not-found", "--cascade=foreground", "--timeout=60s"))
+        with afterwards(delete, lambda: self.site.progress(f"the Job {work.name} may still exist; delete it with: {delete}")):
+            job = self._start(work)
+            self.until_none(lambda: [] if self.client.find(POD, part.namespace, f"job-name={work.name}") else [job])
+            self.until_ready(pod := self.client.find(POD, part.namespace, f"job-name={work.name}")[0])
+            yield Programs.in_pod(kubectl, Pod(self.site.kubeconfig, part.namespace, pod["metadata"]["name"], CONTAINER))
+
+    def stop(self, part: Part, label: str, namespace: str = "") -> None:
+        """Delete the Job for a copy, which a killed run may have left."""
+        self._remove(namespace or part.namespace, _name(part, label))
+
+    def until_none(self, find: Callable[[], list[Object]], seconds: float = _GONE_SECONDS) -> None:
+        """Wait until a function finds no more objects."""
+        deadline, said = self.client.clock() + seconds, ""
+        while found := find():
+            what = "the {kind} {metadata[namespace]}/{metadata[name]}".format_map(found[0])
+            if self.client.clock() > deadline:
+                raise Busy(f"{what} is still there after {seconds:.0f} s: find out why with kubectl describe, and run the command again")
+            if said != what:
+                self.site.progress(Passing(f"waiting for {(said := what)} to end"))
+            self.client.sleep(0.5)
+
+    def until_ready(self, item: Object) -> None:
+        wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.site.progress)
+
+    def _restic(self, part: Part) -> Restic:
+        return Restic(self.site.store, repository(part))
+
+    def _work_to_save(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
+        keep = self.site.store.given.settings.keep.total_seconds()
+        task = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
+        return self._work(job, part.namespace, part, source, task, access.grant(self.site.store, part.namespace, repository(part), check_mode=check_mode))
+
+    def _work(self, name: str, namespace: str, part: Part, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
+        results = self.site.results
+        if not (image := results.get("backup", {}).get("image")):
+            raise NotFound(f"{self.site.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run site.yml", early=True)
+        file = Path(results.get("registry", {}).get("pull_secret_file") or "")
+        return Work(name, namespace, part.name, source, task, image, file.read_bytes() if file.is_file() else b"", granted)
+
+    def _start(self, work: Work, cron_job: Object | None = None) -> Object:
+        self._remove(work.namespace, work.name)
+        created = self.client.create(JOB, _owned(manifests.job(work), cron_job))
+        for each in manifests.needed(work):
+            kind = self.client.kind(each["apiVersion"], each["kind"])
+            assert kind
+            self.client.delete(kind, work.namespace, each["metadata"]["name"])  # the cluster would delete that of an earlier Job later
+            self.client.create(kind, _owned(each, created))
+        return self.client.merge(JOB, work.namespace, work.name, {"spec": {"suspend": False}})
+
+    def _run(self, work: Work, cron_job: Object | None = None) -> Mapping[str, Any]:
+        job = self._start(work, cron_job)
+        try:
+            self.until_ready(job)
+        except NotReady:
+            said = self._result(work.namespace, work.name)
+            if not said:  # the pod is stuck, and must not start when nobody expects it
+                self.client.delete(JOB, work.namespace, work.name)
+            if "error" not in said:
+                raise
+            raise (Conflict if said["empty"] else CommandFailed)(f"{work.part}: {said['error']}", empty=said["empty"]) from None
+        if not (result := self._result(work.namespace, work.name)):
+            raise Unreachable(f"the Job {work.namespace}/{work.name} has ended, but its log is gone: run the command again")
+        if not cron_job:
+            self._remove(work.namespace, work.name)
+        return result
+
+    def _result(self, namespace: str, job: str) -> Mapping[str, Any]:
+        for pod in self.client.find(POD, namespace, f"job-name={job}"):
+            statuses = (*pod["status"].get("initContainerStatuses", ()), *pod["status"].get("containerStatuses", ()))
+            if any(each["name"] == CONTAINER and "terminated" in each["state"] for each in statuses):
+                # The node splits long lines, and counts the pieces as lines.
+                last = self.client.output(namespace, pod["metadata"]["name"], CONTAINER, KEPT.size).splitlines()[-1:]
+                if last and last[0].startswith(b"{"):
+                    found: Mapping[str, Any] = read_json(last[0], f"the result of {job}", KEPT)
+                    return found
+        return {}
+
+    def _remove(self, namespace: str, name: str) -> None:
+        self.client.delete(JOB, namespace, name)
+        self.until_none(lambda: self.client.find(POD, namespace, f"{RUN}={name}"))
+
+
+def _scheduled_name(part: Part) -> str:
+    return short(f"backup-{part.name}", 52)  # the limit for a CronJob
+
+
+def _saving(part: Part) -> str:
+    return ",".join(map("=".join, manifests.saving(part.name).items()))
+
+
+def _name(part: Part, label: str) -> str:
+    return short(f"copy-{part.name}-{label}", 63)
+
+
+def _owned(item: Object, owner: Object | None) -> Object:
+    if not owner:
+        return item
+    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}
+    return item | {"metadata": item["metadata"] | {"ownerReferences": [reference | {"controller": True}]}}

@@ -1,0 +1,59 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send the data of a part to standard output, receive it from standard input, or mask it. A clone runs this in the pods at both ends."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import mysql, redis
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.points import DATA
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.steps import Task
+
+_TAR = ("tar", "--format=pax", "--numeric-owner", "--xattrs", "--xattrs-include=user.*", "--file=-")
+_CHANGED = 1  # the exit status of tar if a file changed while it was read
+
+
+def send(task: Task) -> None:
+    folder = task.volume if task.method == "files" else task.scratch(DATA)
+    if task.method == "mysql":
+        mysql.dump(task.server, folder / mysql.FILE)
+    elif task.method == "redis":
+        redis.copy(task.volume, folder)
+    # The folder itself is left out: on a new volume, it belongs to root.
+    names = b"".join(os.fsencode(f"./{each.name}\0") for each in folder.iterdir() if each.name != "lost+found")
+    if subprocess.run([*_TAR, "--create", "--sparse", "--null", "--files-from=-"], input=names, cwd=folder, check=False).returncode not in (0, _CHANGED):
+        raise CommandFailed("not all files could be read")
+
+
+def receive(task: Task) -> None:
+    folder = task.scratch(DATA) if task.method == "mysql" else task.volume
+    _run([*_TAR, "--extract", "--same-permissions", "--ignore-zeros"], folder, "not all files could be written")
+    if task.method == "mysql":
+        mysql.load(task.server, folder / mysql.FILE)
+
+
+def mask(task: Task) -> None:
+    if task.method == "mysql":
+        mysql.run_script(task.server)
+        return
+    script = task.scratch("mask") / "script"  # on standard input, a command of the script could swallow its rest
+    script.write_bytes(sys.stdin.buffer.read())
+    _run(["sh", "-eu", str(script)], task.volume, "the script failed")
+
+
+def _run(argv: list[str], folder: Path, failure: str) -> None:
+    if status := subprocess.run(argv, cwd=folder, check=False).returncode:
+        raise CommandFailed(f"{failure}: exit status {status}")
+
+
+if __name__ == "__main__":
+    try:
+        {"send": send, "receive": receive, "mask": mask}[sys.argv[1]](Task(**read_json(os.environ["TASK"], "TASK")))
+    except (SlipwayError, OSError) as error:
+        sys.exit(str(error))

@@ -1,0 +1,157 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Save a part, restore it, or take its fingerprint."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import listing, mysql, points, redis, repository
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod.points import DATA, RECORD, Saved
+
+FILES, SUMMARY = "files.jsonl", "summary.json"
+"""In a record: the listing of the source; its fingerprint, and the shape of its claim."""
+_PASSES = 3
+_TOLD = 20
+_MAPPED = timedelta(minutes=5)
+"""The kernel notes a write to a mapped file only when the page is clean again, which takes about 30 seconds."""
+
+
+@dataclass(frozen=True)
+class Task:
+    """``method``: files, which are on the volume; dump, which an earlier container wrote into the scratch folder; mysql; or redis.
+
+    ``root``: has the folders ``data``, the volume, and ``scratch``. ``name``: of the new point. ``point``: the id of the record to restore.
+    """
+
+    step: str
+    method: str
+    root: str = "/"
+    name: str = ""
+    point: str = ""
+    keep_seconds: float = 0
+    may_be_empty: bool = False
+    server: Mapping[str, str] = field(default_factory=dict)
+    claim: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def volume(self) -> Path:
+        return Path(self.root, DATA)
+
+    def scratch(self, name: str) -> Path:
+        folder = Path(self.root, "scratch", name)
+        folder.mkdir(exist_ok=True)
+        return folder
+
+
+def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
+    """Add a point. Only a scheduled job expires others: once a day, after it has saved, and has read a slice of the repository without a fault."""
+    repository.unlock()
+    earlier = points.among(repository.snapshots())
+    point = _save_data(task, earlier[-1] if earlier else None, clock, progress)
+    due = 0 if task.name else points.due(earlier, point.at)
+    fault = repository.fault_in(due) if due else ""
+    point = replace(point, read=0 if fault else due)
+    point = replace(point, record=repository.save(task.scratch(RECORD), point.tags))
+    if fault:
+        raise CommandFailed(f"the repository is damaged, and the new point may be so too; nothing expires. restic check: {fault}")
+    if due:
+        repository.forget(points.expired(repository.snapshots(complete=True), timedelta(seconds=task.keep_seconds)))
+    return {"point": point.record, "bytes": point.size, "previous_bytes": earlier[-1].size if earlier else point.size}
+
+
+def _save_data(task: Task, last: Saved | None, clock: Clock, progress: Progress) -> Saved:
+    at, live = clock.now(), task.method == "files"
+    source = task.volume if live else task.scratch(DATA)
+    tables = mysql.dump(task.server, source / mysql.FILE) if task.method == "mysql" else None
+    used = redis.copy(task.volume, source) if task.method == "redis" else tables != {}
+    before, after = task.scratch("before") / FILES, task.scratch(RECORD) / FILES
+    known = _known(task, last) if live else None
+    data, since = last.data if last and known else "", int((at - _MAPPED).timestamp() * 1e9)
+    # A pass in which nothing changed shows one moment. A further pass reads only what changed, so it is short and more likely to be undisturbed.
+    for _ in range(_PASSES):
+        if known and listing.changed_unseen(source, listing.read(known)):
+            known, data = None, ""
+        listing.write(before, listing.hashed(source, listing.read(known) if known else ()))
+        entries = sum(not entry.folder for entry in listing.read(before)) if used else 0
+        if not entries and last and last.entries and not task.may_be_empty:
+            raise _empty(last.at)
+        data = repository.save(source, [DATA], data)
+        at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
+        listing.write(known := after, listing.settled(source, listing.read(before), since) if live else listing.read(before))
+        if not (moving := sum(entry.hash == listing.MOVING and not entry.folder for entry in listing.read(after))):
+            break
+    else:
+        progress(f"{moving} of {entries} files changed during the save: the point has them as restic read them, and no hash of them")
+    items = listing.summary(listing.read(after)) if tables is None else tables
+    after.with_name(SUMMARY).write_text(json.dumps({"items": items, "claim": task.claim, "moving": moving}))
+    return Saved("", data, at, task.name, entries, sum(entry.size for entry in listing.read(after)))
+
+
+def _known(task: Task, last: Saved | None) -> Path | None:
+    """Return the listing of the last point. If it is damaged, all files are read again."""
+    if last:
+        with suppress(CommandFailed):
+            repository.restore(last.record, RECORD, task.scratch("last"))
+            return task.scratch("last") / FILES
+    return None
+
+
+def _empty(since: datetime) -> Conflict:
+    return Conflict(
+        f"it is empty, but had data at {since:%Y-%m-%dT%H:%M:%SZ}, so nothing was saved and nothing expires. If the data is lost, run restore.yml; "
+        "if this is normal, set may_be_empty for its claim in slipway_backups.claims",
+        empty=True,
+    )
+
+
+def restore(task: Task, progress: Progress) -> dict[str, Any]:
+    """Restore a point into an empty folder, and compare it with its record. Return the fingerprint of the restored data, and its ``damage``."""
+    point = next((each for each in points.among(repository.snapshots()) if each.record == task.point), None)
+    if not point:
+        raise NotFound(f"the store no longer has the point {task.point[:8]}: choose another one")
+    record, target = task.scratch(RECORD), task.scratch(DATA) if task.method in ("dump", "mysql") else task.volume
+    repository.restore(point.record, RECORD, record)
+    repository.restore(point.data, DATA, target)
+    progress("comparing the files with the hashes from their source")
+    items = listing.summary(listing.comparable(listing.read(record / FILES), listing.hashed(target)))
+    damage = _differences(items, listing.summary(listing.read(record / FILES)), "files")
+    if damage and task.method in ("dump", "mysql"):  # a dump that is cut off may load without an error
+        raise Conflict(f"{damage[0]}; choose another point")
+    if task.method == "mysql":
+        progress("loading the dump")
+        mysql.load(task.server, target / mysql.FILE)
+        items = mysql.dump(task.server, target / mysql.FILE)
+        damage = _differences(items, {name: tuple(item) for name, item in read_json_file(record / SUMMARY, KEPT)["items"].items()}, "rows")
+    return {"items": items, "damage": damage}
+
+
+def _differences(restored: listing.Summary, recorded: Mapping[str, Any], unit: str) -> list[str]:
+    counts = {name: [side.get(name, (0,))[0] for side in (restored, recorded)] for name in {*restored, *recorded} if restored.get(name) != recorded.get(name)}
+    return [f"{name!r} differs from its source: it has {here} {unit} of {there}, and another hash" for name, (here, there) in sorted(counts.items())[:_TOLD]]
+
+
+def fingerprint(task: Task) -> dict[str, Any]:
+    if task.method == "mysql":
+        return {"items": mysql.dump(task.server, task.scratch(DATA) / mysql.FILE)}
+    if task.method == "redis":
+        redis.copy(task.volume, task.scratch(DATA))
+    return {"items": listing.summary(listing.hashed(task.volume if task.method == "files" else task.scratch(DATA)))}
+
+
+def run(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
+    while task.step == "hold":  # the controller runs carry.py in this pod
+        clock.sleep(60)
+    if task.step == "save":
+        return save(task, clock, progress)
+    return restore(task, progress) if task.step == "restore" else fingerprint(task)

@@ -1,0 +1,93 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``backup_jobs``: a CronJob for each part that restic saves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import CRON_JOB
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import short
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import OF_USERS, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Claim, Given
+
+SET = "backup-jobs"
+_ABSENT = f"{NAME}.claims names {{}}, but there is no such claim: correct the name, restore the claim, or call it dispensable in an earlier entry"
+
+
+@dataclass(frozen=True)
+class Result:
+    """``backups``: the inventory's declarations, as entries of a role's result. ``scheduled``: the parts that have a CronJob."""
+
+    backups: list[dict[str, Any]] = field(default_factory=list)
+    scheduled: list[str] = field(default_factory=list)
+    objects: list[dict[str, str]] = field(default_factory=list)
+    changed: bool = False
+    diff: list[dict[str, str]] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+
+def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    option = plain(params["site"], "site")
+    kubeconfig = Path(option["state"]["kubeconfig"])
+    if check_mode and not kubeconfig.exists():
+        return Result()
+    client, granted = Client(connect(kubeconfig)), False
+    objects, entries, warnings = list[Object](), list[Object](), list[str]()
+    if option["backups"]:
+        given, results = Given.of(option["backups"]), dict(Results.among(option["results"]).by_role)
+        entries, warnings = _entries(client, given.settings.claims, results)
+        results[OF_USERS] = {"image": params["image"], "backups": entries}
+        if params["image"]:
+            site = replace(site_of(option | {"history": ""}, progress, check_mode=check_mode), results=results)
+            for kind, parts in by_kind(declared(results), site):
+                more, changed = kind.scheduled(parts, check_mode) if hasattr(kind, "scheduled") else ([], False)
+                objects, granted = objects + more, granted or changed
+    if not objects and not client.get(NAMESPACE, None, params["namespace"]):
+        return Result(entries, warnings=warnings)
+    applied = applying.apply(client, Request(SET, params["namespace"], tuple(flatten(objects)), wait=False, check=check_mode), progress)
+    scheduled = sorted(claims.labels_of(each)[claims.PART] for each in objects if each["kind"] == CRON_JOB.kind)
+    return Result(entries, scheduled, applied.objects, applied.changed or granted, applied.diff, warnings)
+
+
+def _entries(client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapping[str, Any]]) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return an entry for each claim that the inventory names, and warnings. The first wish that fits a claim holds."""
+    roles = declared({role: result for role, result in results.items() if role != OF_USERS})
+    # A claim that is lost stays a part, or nobody could restore it.
+    saved = [part for part in declared({OF_USERS: results.get(OF_USERS, {})}) if not part.dispensable]
+    found: dict[tuple[str, str], dict[str, Any]] = {}
+    warnings = []
+    for wish in wishes:
+        present = {each["metadata"]["name"] for each in claims.lasting(client, wish.namespace)}
+        known = present | {part.claim for part in (*roles, *saved) if part.namespace == wish.namespace and part.claim and "*" not in part.claim}
+        names = sorted(name for name in known if fnmatchcase(name, wish.claim))
+        if not wish.dispensable:
+            absent = [name for name in names or [wish.claim] if name not in present and (wish.namespace, name) not in found]
+            warnings += [_ABSENT.format(f"{wish.namespace}/{name}") for name in absent]
+        if any((part.role, part.namespace, part.claim) == ("postgres", wish.namespace, wish.claim) for part in roles):
+            warnings.append(f"{NAME}.claims has no effect on {wish.namespace}/{wish.claim}: pgBackRest always saves PostgreSQL")
+        for entry in _of(wish, [*names, wish.claim] if wish.dispensable or "*" not in wish.claim else names):
+            found.setdefault((wish.namespace, entry["claim"]), entry)
+    return list(found.values()), warnings
+
+
+def _of(wish: Claim, names: Sequence[str]) -> Iterator[dict[str, Any]]:
+    service = wish.service or ("" if wish.dispensable else wish.namespace)
+    chosen = {"dispensable": wish.dispensable, "user": wish.user, "may_be_empty": wish.may_be_empty}
+    for claim in names:
+        name = short(f"{wish.namespace}-{claim}".replace("*", ".all"), 63)
+        yield {"name": name, "kind": "volume", "namespace": wish.namespace, "claim": claim, "service": service, "resource": claim, **chosen}

@@ -1,0 +1,192 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The kind ``postgres``: each database is a part, and all of them share one server, one log and one restored copy of that server."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import suppress
+from datetime import datetime
+from functools import cached_property
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import literal
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Fingerprint, Kept, Part, Point, Site, Target
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import mark, pods, recovery, server
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.catalog import Catalog
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import grant
+
+_DAMAGED = "slipway.platform/damaged-backup"
+_LOG_BYTES = 512 * MIB  # max_wal_size
+_SAVE_SECONDS, _LIST_SECONDS = 180, 20
+
+
+class Postgres:
+    stops_services = False
+
+    def __init__(self, site: Site) -> None:
+        self._site, self._result, self._ticker = site, site.results["postgres"], Ticker(site.progress)
+        self._namespace: str = self._result["namespace"]
+
+    def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+        """A quick point with a proof serves only the drill that asks for it, and is not listed."""
+        if not (server.serves(pod := self._pod()) and server.history(pod)):
+            raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run site.yml")
+        live = self._live
+        if not quick or not (prove or live.read().covers(mark.mark(live.psql, "slipway")[0])):  # a drill must not repair what it tests
+            with self._ticker.during("Saving PostgreSQL"):
+                live.save()
+        with self._ticker.during("Counting the rows of PostgreSQL" if prove else "Archiving the log of PostgreSQL"):
+            point, prints = mark.mark(live.psql, name, [part.database for part in parts] if prove else ())
+            live.flush(_SAVE_SECONDS)
+        if name and not (quick and prove):
+            live.record(point)
+        newest = live.read().backups[-1]
+        if newest.damaged and not quick:
+            raise CommandFailed(f"PostgreSQL is saved, but {_damage(newest.label)}")
+        return [Point(part.name, point.at, name, point.id, newest.size, prints[part.database] if prove else None) for part in parts]
+
+    def kept(self, parts: Sequence[Part], *, flush: bool = True) -> list[Kept]:
+        pod, end = self._pod(), None
+        asks = server.serves(pod) and server.history(pod) == self._site.store.history
+        if asks and flush:
+            try:
+                self._live.flush(_LIST_SECONDS)
+            except CommandFailed as error:
+                self._site.progress(error.message)
+        found = self._catalog()
+        if asks and found.backups:
+            with suppress(CommandFailed):
+                end = self._live.archived(found)
+                if end is None:  # a heartbeat came after the listing
+                    end = self._live.archived(found := self._catalog())
+        return [found.kept(part.name, end) for part in parts]
+
+    def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
+        if namespace:
+            tls, authority = pods.certificate(self._result["host"])
+            at = self._recover(parts, target, label, namespace, tls)
+            pod = self._client.get(pods.POD, namespace, name := pods.name_of(label)) or {}
+            access = {"pod": name, "host": pod["status"]["podIP"], "ca.crt": authority}
+            return [Copy(label, namespace, f"the pod {namespace}/{name}", at, access) for _ in parts]
+        self._need_server()
+        at = self._recover(parts, target, label, self._namespace)
+        try:
+            for part in parts:
+                self._bring(part.database, label)
+        finally:
+            pods.remove(self._client, self._namespace, label, patient=False)
+        return [Copy(label, "", f"the database {name_of(part.database, label)}", at) for part in parts]
+
+    def fingerprint(self, part: Part, copy: Copy | None = None) -> Fingerprint:
+        with self._ticker.during(f"Counting the rows of {part.database}"):
+            if copy and copy.namespace:
+                return self._databases(copy.namespace, pods.name_of(copy.label)).fingerprint(part.database)
+            return self._beside.fingerprint(name_of(part.database, copy.label) if copy else part.database)
+
+    def check(self, part: Part, copy: Copy) -> list[str]:
+        """A copy beside the live data was just loaded, with new indexes."""
+        if not copy.namespace:
+            return []
+        name = pods.name_of(copy.label)
+        damaged = (self._client.get(pods.POD, copy.namespace, name) or {}).get("metadata", {}).get("annotations", {}).get(_DAMAGED)
+        with self._ticker.during(f"Checking the indexes of {part.database}"):
+            return [*server.damage(self._psql(copy.namespace, name), part.database), *([_damage(damaged)] if damaged else [])]
+
+    def swap(self, part: Part, label: str, keep_as: str) -> None:
+        self._beside.swap(part.database, label, keep_as)
+
+    def copies(self, part: Part) -> list[Copy]:
+        found = {label: Copy(label, where=f"the pod {self._namespace}/{pods.name_of(label)}") for label in pods.labels(self._client, self._namespace)}
+        return list((found | {copy.label: copy for copy in self._beside.copies(part.database)}).values())
+
+    def discard(self, part: Part, copy: Copy) -> None:
+        pods.remove(self._client, copy.namespace or self._namespace, copy.label)
+        if not copy.namespace:
+            self._beside.discard(part.database, copy.label)
+
+    def absent(self) -> bool:
+        """Tell whether the server has no claim, or refuses to start because its volume is empty."""
+        return self._client.get(BUILT_IN["", "v1", "PersistentVolumeClaim"], self._namespace, server.CLAIM) is None or server.refused(self._pod())
+
+    def _recover(self, parts: Sequence[Part], target: Target, label: str, namespace: str, tls: bytes = b"") -> datetime:
+        """Start a restored server, and return the moment that it shows."""
+        found = self._catalog() if namespace == self._namespace else self._pods(namespace).read(self._result["image"])
+        plan = found.plan(target)
+        image = self._result["image"] if str(plan.major) == self._result["engine_version"] else plan.backup.image
+        damaged = {_DAMAGED: found.backups[-1].label} if found.backups[-1].damaged else {}
+        wish = pods.Wish(label, image, recovery.command(plan, "serve"), size=plan.backup.size, tls=tls, annotations=damaged)
+        with self._ticker.during(plan.doing):
+            at = recovery.reached(self._pods(namespace).recover(wish, plan), plan)
+        names = self._databases(namespace, pods.name_of(label)).names()
+        if lacking := [part.database for part in parts if part.database not in names]:
+            pods.remove(self._client, namespace, label, patient=False)
+            raise NotFound(f"the server had no database {lacking[0]} at {at:%Y-%m-%dT%H:%M:%SZ}; choose a moment at which it existed")
+        return at
+
+    def _bring(self, database: str, label: str) -> None:
+        """Copy a database from the restored server to the live one, and compare the two."""
+        origin, beside = self._databases(self._namespace, pods.name_of(label)), self._beside
+        beside.discard(database, label)
+        size, free = int(origin.psql(f"SELECT pg_database_size({literal(database)});\n")), self._live.free()
+        if (needed := size + min(size, _LOG_BYTES)) > free:  # a full volume would stop all databases
+            room = f"needs {needed // MIB:,} MiB with its log, but the volume has {free // MIB:,} MiB free"
+            raise Conflict(f"a copy of {database} {room}: enlarge the claim {self._namespace}/{server.CLAIM}. Nothing was changed")
+        with self._ticker.during(f"Copying {database} ({size // MIB:,} MiB) to the live server"):
+            for warning in beside.take(database, label, origin):
+                self._site.progress(warning)
+
+    def _catalog(self) -> Catalog:
+        """The live pod saves the time for another one."""
+        if server.history(self._pod()) == self._site.store.history:
+            return self._live.read()
+        if server.REPOSITORY not in self._site.store.repositories():
+            return Catalog()
+        return self._pods(self._namespace).read(self._result["image"])
+
+    def _need_server(self) -> None:
+        if not server.serves(self._pod()):
+            step = "restore.yml without a service brings back the whole server" if self.absent() else "run site.yml"
+            raise NotReady(f"the pod {self._namespace}/{server.POD} does not serve; {step}")
+
+    def _pod(self) -> Object | None:
+        return self._client.get(pods.POD, self._namespace, server.POD)
+
+    def _pods(self, namespace: str) -> pods.Pods:
+        access = grant(self._site.store, namespace, server.REPOSITORY, "pgbackrest", read_only=True)
+        return pods.Pods(self._client, self._run, namespace, access, self._site.results["registry"].get("pull_secret_file", ""), self._site.progress)
+
+    def _psql(self, namespace: str, pod: str) -> InPod:
+        return InPod(Pod(self._site.kubeconfig, namespace, pod), Login(), self._run, server.SECONDS)
+
+    def _databases(self, namespace: str, pod: str) -> Databases:
+        return Databases.in_pod(self._psql(namespace, pod), self._site.progress)
+
+    @property
+    def _beside(self) -> Databases:
+        self._need_server()
+        return self._databases(self._namespace, server.POD)
+
+    @property
+    def _live(self) -> server.Server:
+        return server.Server(self._psql(self._namespace, server.POD))
+
+    @cached_property
+    def _client(self) -> Client:
+        return Client(connect(self._site.kubeconfig))
+
+    @cached_property
+    def _run(self) -> execute.Execute:
+        return execute.connect(self._site.kubeconfig)
+
+
+def _damage(label: str) -> str:
+    return f"the backup {label} has damaged pages of the live server, so no older one expires; see docs/runbooks/BackupDamagedPage.md"

@@ -1,0 +1,84 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Restore the whole server onto its empty volume, before its StatefulSet starts: the module postgres_recover."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import versions
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import pods, recovery, server
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import grant
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import opened
+
+_CLAIM, _SET, _NAMESPACE = (BUILT_IN[key] for key in (("", "v1", "PersistentVolumeClaim"), ("apps", "v1", "StatefulSet"), ("", "v1", "Namespace")))
+_LABEL = "whole-server"
+
+
+@dataclass(frozen=True)
+class Recovered:
+    """``at``: the moment of the restored data. ``again``: nothing is restored yet, because the backup needs the version that is now recorded."""
+
+    changed: bool
+    at: str = ""
+    again: bool = False
+
+
+def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progress) -> Recovered:
+    wanted, given, stateful = moments.read(params["to"], utc_now()), Given.of(params["backups"]), plain(params["server"], "server")
+    kubeconfig, namespace = Path(given.kubeconfig), stateful["metadata"]["namespace"]
+    if check_mode and not kubeconfig.is_file():
+        return Recovered(True)
+    client, image = Client(connect(kubeconfig)), stateful["spec"]["template"]["spec"]["containers"][0]["image"]
+    if (serves := server.serves(client.get(pods.POD, namespace, server.POD))) or check_mode:
+        return Recovered(not serves)
+    store = opened(given, progress)
+    access = grant(store.at(params["history"] or store.history), namespace, server.REPOSITORY, "pgbackrest", read_only=True)
+    place = pods.Pods(client, execute.connect(kubeconfig), namespace, access, params["pull_secret_file"], progress)
+    found = place.read(image)
+    plan = found.plan(moments.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
+    _free_the_claim(client, stateful)
+    wish = pods.Wish(_LABEL, image, recovery.command(plan, "install"), volume={"persistentVolumeClaim": {"claimName": server.CLAIM}})
+    with Ticker(progress).during(plan.doing):
+        outcome = place.recover(wish, plan)
+    if outcome != recovery.HAS_DATA:
+        _record(client, namespace, str(plan.major))
+    pods.remove(client, namespace, _LABEL)
+    if not outcome.startswith(recovery.READY):
+        return Recovered(True, again=outcome == recovery.OTHER_VERSION)
+    progress(f"Restored PostgreSQL to {(at := moments.written(recovery.reached(outcome, plan)))}")
+    return Recovered(True, at)
+
+
+def _free_the_claim(client: Client, stateful: Object) -> None:
+    """Remove the server, which does not serve, and ensure its claim. The namespace keeps the version, as after any loss of the StatefulSet."""
+    namespace, (template,) = stateful["metadata"]["namespace"], stateful["spec"]["volumeClaimTemplates"]
+    existing = versions.read(client, namespace)
+    _record(client, namespace, str(existing.major) if existing else stateful["metadata"]["annotations"][versions.ANNOTATION])
+    pods.remove(client, namespace, _LABEL)
+    client.delete(_SET, namespace, stateful["metadata"]["name"])
+    client.delete(pods.POD, namespace, server.POD)
+    pods.gone(client, pods.POD, namespace, server.POD)
+    claim = client.get(_CLAIM, namespace, server.CLAIM)
+    if claim and claim["metadata"].get("deletionTimestamp"):
+        pods.gone(client, _CLAIM, namespace, server.CLAIM)
+    elif claim:
+        return
+    metadata = template["metadata"] | {"name": server.CLAIM, "namespace": namespace}
+    client.create(_CLAIM, {"apiVersion": "v1", "kind": _CLAIM.kind, "metadata": metadata, "spec": template["spec"]})
+
+
+def _record(client: Client, namespace: str, major: str) -> None:
+    client.merge(_NAMESPACE, None, namespace, {"metadata": {"annotations": {versions.ANNOTATION: major}}})

@@ -1,0 +1,268 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The kind ``rds``: each database is a part. Its points are RDS's log and snapshots, which all databases share, and its own dumps in the store.
+
+RDS restores only whole instances. So a database comes back through a temporary instance, and takes the place of the live one on the live instance.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import cached_property
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, wait
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Pod
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, settle
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import Jobs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Fingerprint, Kept, Part, Point, Site, Target, differences
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds import dumps, indexes, mark, states
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.instances import SECONDS, Instance, Instances
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.states import MOMENT, SNAPSHOT
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import DNS
+
+_NAMED = "rds-points"
+"""The ConfigMap with the moments that have a name, as "<resource id of the instance> <moment>"."""
+_CONFIG_MAP, _POLICY = BUILT_IN["", "v1", "ConfigMap"], BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
+
+
+class Rds:
+    stops_services = False
+
+    def __init__(self, site: Site) -> None:
+        self._site, self._result, self._ticker, self._jobs = site, site.results["postgres"], Ticker(site.progress), Jobs(site)
+        self._name: str = self._result["instance_arn"].rpartition(":")[2]
+        self._namespace: str = self._result["psql"]["namespace"]
+
+    def scheduled(self, parts: Sequence[Part], check_mode: bool) -> tuple[list[Object], bool]:
+        """Return the CronJobs of the dumps, and whether anything changed for them."""
+        objects, changed, objective = list[Object](), False, self._site.store.given.settings.objectives.dumps_rpo
+        for part in parts:
+            try:
+                changed |= dumps.ensure_login(self._jobs.client, self._live.psql, part, check_mode)
+            except (NotFound, NotReady, CommandFailed):
+                if not check_mode:  # there, the server may not exist yet
+                    raise
+            more, granted = self._jobs.scheduled(part, dumps.source(part, self._result), check_mode, objective)
+            objects, changed = objects + more, changed or granted
+        return objects, changed
+
+    def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
+        """Take a snapshot and dumps. A quick point is a moment of the log; with a proof it serves only the drill that asks, and is not listed."""
+        if not (quick and (log := self._log()) and log.live):
+            if not quick:
+                self._snapshot(name)
+            made = [self._dump(part, name) for part in parts]
+            return [replace(each, fingerprint=dumps.Dump(self._site, part, each).rows()[1]) for part, each in zip(parts, made, strict=True)] if prove else made
+        if not prove:
+            at = mark.passed(self._live.psql)
+            self._remember(name, log, at)
+            return [Point(part.name, at, name, f"{MOMENT}{at}") for part in parts]
+        with self._ticker.during("Counting the rows of RDS"):
+            at, prints = mark.mark(self._live.psql, [part.database for part in parts])
+        self._instances.until_restorable(log, at)
+        return [Point(part.name, at, name, f"{MOMENT}{at}", fingerprint=each) for part, each in zip(parts, prints, strict=True)]
+
+    def kept(self, parts: Sequence[Part], *, flush: bool = True) -> list[Kept]:
+        """Nothing makes RDS upload its log sooner. With ``flush``, the span of a live instance ends now, and ``restore`` waits for the upload."""
+        log = self._log()
+        span = (log.first, self._end(log) if flush else log.last) if log else None
+        snapshots, named = self._snapshots(log), self._named(log)
+
+        def points(part: Part) -> list[Point]:
+            moments = [Point(part.name, at, name, f"{MOMENT}{at}") for name, at in named.items()]
+            return sorted([*(states.of_snapshot(part.name, each) for each in snapshots), *moments, *self._jobs.points(part)], key=lambda each: each.at)
+
+        return [Kept(points(part), span) for part in parts]
+
+    def restore(self, parts: Sequence[Part], target: Target, label: str, namespace: str = "") -> list[Copy]:
+        """A dump needs no instance of its own, except for another namespace."""
+        if target is None:
+            return [copy for same, each in self._latest(parts) for copy in self.restore(same, each, label, namespace)]
+        if isinstance(target, Point) and not target.id.startswith((SNAPSHOT, MOMENT)):
+            if namespace:
+                raise Conflict(f"RDS keeps no log of {self._name}, so it can't make a copy for {namespace}: set postgres_backup_days to 1 or more")
+            return [self._load(part, target, label, self._live) for part in parts]
+        instance, at = self._instance(target, label)
+        origin = self._entered(instance, parts, label, at)
+        if namespace:
+            access = self._open(namespace, label, instance)
+            return [Copy(label, namespace, f"the RDS instance {instance['DBInstanceIdentifier']}", at, access) for _ in parts]
+        for part in parts:  # after a failure the instance stays, so that the next run need not wait for another
+            with self._ticker.during(f"Copying {part.database} to the live instance"):
+                self._warn(self._live.take(part.database, label, origin))
+        self._instances.remove(label)
+        return [Copy(label, "", f"the database {name_of(part.database, label)}", at) for part in parts]
+
+    def fingerprint(self, part: Part, copy: Copy | None = None) -> Fingerprint:
+        with self._ticker.during(f"Counting the rows of {part.database}"):
+            if copy and copy.namespace:
+                return self._on(copy).fingerprint(part.database)
+            return self._live.fingerprint(name_of(part.database, copy.label) if copy else part.database)
+
+    def check(self, part: Part, copy: Copy) -> list[str]:
+        """A copy beside the live data was just loaded and compared. On an instance of its own, also load the newest dump, for the loss of the account."""
+        if not copy.namespace:
+            return []
+        server, saved = self._on(copy), self._jobs.points(part)
+        with self._ticker.during(f"Checking the indexes of {part.database}"):
+            found = indexes.damage(server.psql, part.database, self._site.progress)
+        if not saved:
+            return [*found, f"the store has no dump of {part.database}; run backup.yml"]
+        try:
+            at = self._load(part, saved[-1], "dump", server).at
+        except (CommandFailed, Conflict) as error:
+            if answers.is_missing(error):
+                raise
+            return [*found, f"the newest dump of {part.database} can't be restored: {error.message}"]
+        late = at and self._site.clock.now() - at > self._site.store.given.settings.objectives.dumps_rpo
+        return [*found, *([f"the newest dump of {part.database} is of {at:%Y-%m-%dT%H:%MZ}, older than dumps_rpo allows; see its CronJob"] if late else [])]
+
+    def swap(self, part: Part, label: str, keep_as: str) -> None:
+        self._live.swap(part.database, label, keep_as)
+
+    def copies(self, part: Part) -> list[Copy]:
+        found = {label: Copy(label, where=f"the RDS instance {each['DBInstanceIdentifier']}") for label, each in self._instances.copies()}
+        return list((found | {copy.label: copy for copy in self._live.copies(part.database)}).values())
+
+    def discard(self, part: Part, copy: Copy) -> None:
+        self._instances.remove(copy.label)
+        if not copy.namespace:
+            self._live.discard(part.database, copy.label)
+
+    # --- points
+
+    def _snapshot(self, name: str) -> None:
+        """Only a snapshot that is complete lets older ones expire."""
+        live = settle.settled(self._aws, Request(self._name))
+        its_tags = tags.mapping(live.get("TagList")) | {states.POINT_TAG: name}
+        made = backups.take_snapshot(self._aws, self._name, states.snapshot_name(self._name, name, self._site.clock.now()), its_tags, SECONDS)
+        for each in states.expired(self._name, backups.snapshots(self._aws, self._name), made, self._site.store.given.settings.keep):
+            backups.delete_snapshot(self._aws, each.id)
+
+    def _dump(self, part: Part, name: str) -> Point:
+        dumps.ensure_login(self._jobs.client, self._live.psql, part, False)
+        return self._jobs.save(part, dumps.source(part, self._result), name)
+
+    def _remember(self, name: str, log: backups.Log, at: datetime) -> None:
+        data = {key: f"{log.origin} {moment.isoformat()}" for key, moment in (self._named(log) | {name: at}).items()}
+        metadata = {"name": _NAMED, "namespace": self._namespace}
+        self._jobs.client.apply(_CONFIG_MAP, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}, force=True)
+
+    def _named(self, log: backups.Log | None) -> dict[str, datetime]:
+        data = (self._jobs.client.get(_CONFIG_MAP, self._namespace, _NAMED) or {}).get("data") or {}
+        moments = {name: datetime.fromisoformat(text.split()[1]) for name, text in data.items() if log and text.split()[0] == log.origin}
+        return {name: at for name, at in moments.items() if log and at >= log.first}
+
+    def _log(self) -> backups.Log | None:
+        return self._period.log(backups.logs(self._aws, self._name))
+
+    def _snapshots(self, log: backups.Log | None) -> list[backups.Snapshot]:
+        return self._period.snapshots(backups.snapshots(self._aws, self._name), log)
+
+    def _end(self, log: backups.Log) -> datetime:
+        """An instance that does not serve may never upload the rest of its log."""
+        return max(log.last, self._site.clock.now()) if log.live and settle.status(self._instances.live()) in settle.SETTLED else log.last
+
+    def _latest(self, parts: Sequence[Part]) -> list[tuple[list[Part], Point | datetime]]:
+        """Group the parts by their latest state. A dump shows the moment at which it began, long before it was saved."""
+        log, groups = self._log(), dict[Point | datetime, list[Part]]()
+        log = replace(log, last=self._end(log)) if log else None
+        snapshots = [states.of_snapshot("", each) for each in self._snapshots(log)]
+        for part in parts:
+            newest = [replace(each, at=dumps.Dump(self._site, part, each).rows()[0]) for each in self._jobs.points(part)[-1:]]
+            if (state := states.latest(log, [*snapshots, *newest])) is None:
+                raise NotFound(f"neither RDS nor the store has a backup of {part.database}")
+            groups.setdefault(state, []).append(part)
+        return [(same, state) for state, same in groups.items()]
+
+    # --- copies
+
+    def _instance(self, target: Point | datetime, label: str) -> tuple[Instance, datetime]:
+        log = self._log()
+        if isinstance(target, Point) and target.id.startswith(SNAPSHOT):
+            if snapshot := next((each for each in self._snapshots(log) if SNAPSHOT + each.id == target.id), None):
+                return self._instances.from_snapshot(label, snapshot), snapshot.at
+        elif log:
+            at = (target.at if isinstance(target, Point) else target).replace(microsecond=0)
+            return self._instances.from_log(label, log, at), at
+        raise NotFound(f"RDS no longer has this backup of {self._name}: backup.yml -e list=true shows the others")
+
+    def _entered(self, instance: Instance, parts: Sequence[Part], label: str, at: datetime) -> Databases:
+        """Log in with the managed password: RDS calls an instance available before it has set that."""
+        server = self._at(instance["Endpoint"]["Address"], instance["MasterUserSecret"]["SecretArn"])
+        names = wait.eventually(self._aws, server.names, lambda error: isinstance(error, CommandFailed), 300)
+        if lacking := [part.database for part in parts if part.database not in names]:
+            self._instances.remove(label)
+            raise NotFound(f"{self._name} had no database {lacking[0]} at {at:%Y-%m-%dT%H:%M:%SZ}; choose a moment at which it existed")
+        return server
+
+    def _load(self, part: Part, point: Point, label: str, server: Databases) -> Copy:
+        dump = dumps.Dump(self._site, part, point)
+        at, saved = dump.rows()
+        with self._ticker.during(f"Loading the dump of {part.database}"), dump.stream() as stream:
+            self._warn(server.receive(part.database, label, stream))
+        if different := differences(saved, server.fingerprint(name := name_of(part.database, label))):
+            server.discard(part.database, label)
+            raise Conflict(f"the dump of {part.database} differs from its source in {', '.join(list(different)[:5])}; choose another point")
+        return Copy(label, "", f"the database {name}", at)
+
+    def _open(self, namespace: str, label: str, instance: Instance) -> dict[str, str]:
+        """Let the pods of a closed namespace reach the copy, and no other address of the network: the live instance is among them."""
+        host, port, pod = instance["Endpoint"]["Address"], instance["Endpoint"]["Port"], self._live.psql.pod
+        address = self._run(execute.Target(pod.namespace, pod.name, pod.container), ["getent", "ahostsv4", host], 30).split()[0]
+        egress = [DNS, {"ports": [{"port": port, "protocol": "TCP"}], "to": [{"ipBlock": {"cidr": f"{address}/32"}}]}]
+        policy = {"metadata": {"name": f"rds-{label}", "namespace": namespace}, "spec": {"podSelector": {}, "policyTypes": ["Egress"], "egress": egress}}
+        self._jobs.client.apply(_POLICY, {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", **policy}, force=True)
+        return {"host": host, "secret_arn": instance["MasterUserSecret"]["SecretArn"]}
+
+    def _warn(self, warnings: Sequence[str]) -> None:
+        for each in warnings:
+            self._site.progress(each)
+
+    # --- servers
+
+    def _on(self, copy: Copy) -> Databases:
+        return self._at(copy.access["host"], copy.access["secret_arn"])
+
+    def _at(self, host: str, secret_arn: str) -> Databases:
+        """SQL runs in the client pod, for the live instance and for its copies."""
+        given, kubeconfig = self._result["psql"], self._site.kubeconfig
+        login = connection.administrator({**given["administrator"], "host": host, "secret_arn": secret_arn}, self._aws)
+        psql = InPod(Pod(kubeconfig, self._namespace, given["pod"]), login, self._run, 24 * 3600)
+        return Databases.in_pod(psql, self._site.progress)
+
+    @cached_property
+    def _live(self) -> Databases:
+        if not self._result["secret_arn"].startswith("arn:"):
+            raise NotReady(f"the instance {self._name} does not exist yet; run site.yml")
+        return self._at(self._result["host"], self._result["secret_arn"])
+
+    @cached_property
+    def _period(self) -> states.Period:
+        histories = self._site.store.histories()
+        at = next(index for index, each in enumerate(histories) if each.name == self._site.store.history)
+        return states.Period(*(each.began for each in histories[at : at + 2]))
+
+    @cached_property
+    def _instances(self) -> Instances:
+        return Instances(self._aws, self._name)
+
+    @cached_property
+    def _aws(self) -> Aws:
+        return connect(dict(self._site.params), self._site.progress)
+
+    @cached_property
+    def _run(self) -> execute.Execute:
+        return execute.connect(self._site.kubeconfig)

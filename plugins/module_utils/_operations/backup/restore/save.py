@@ -1,0 +1,72 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Save parts now, as a point with a name; also before a release migrates them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import migration
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import POINT_NAME, Part, Point, Site, by_kind
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
+
+
+def point_name(given: str, now: datetime) -> str:
+    if given and (not POINT_NAME.fullmatch(given) or given == moments.LATEST or journal.LABEL.fullmatch(given)):
+        rule = "write at most 63 small letters, digits and hyphens, with a letter first, such as before-import; latest and the names of kept copies are taken"
+        raise InvalidInput(f"{given!r} can't name a point: {rule}")
+    return given or f"manual-{now:%Y%m%d-%H%M%S}"
+
+
+def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
+    """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet."""
+    points: list[Point] = []
+    failures: list[tuple[str, SlipwayError]] = []
+    for kind, same in by_kind(parts, site):
+        names = ", ".join(part.name for part in same)
+        try:
+            with Ticker(site.progress).during(f"Saving {names}"):
+                points += kind.save(same, name, quick=quick)
+        except LeaseLost:
+            raise
+        except SlipwayError as error:
+            if early and error.facts.get("early"):  # the run that turns backups on sets them up after its release
+                site.progress(f"{names}: no point, because backups begin after this release")
+            else:
+                failures.append((names, error))
+    if failures:
+        saved = [f"{', '.join(point.part for point in points)}: saved as {name}"] if points else []
+        raise type(failures[0][1])("\n".join([*(f"{names}: not saved: {error.message}" for names, error in failures), *saved]))
+    return points
+
+
+def migrating(
+    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[Part], live: Sequence[Object] | None = None
+) -> Mapping[str, list[Part]]:
+    """Return each service whose migration a release would run, with the parts that it can reach and that a released version has used.
+
+    ``live``: the Jobs in the cluster. Without them, the history alone decides.
+    """
+    old = history.standing(revisions)
+    used, found = Needs(tuple(old)).secrets, dict[str, list[Part]]()
+    done = set(map(id_of, old if live is None else migrations.baseline(old, manifests, live)))
+    for job in sorted((m for m in manifests if m["kind"] == "Job" and id_of(m) not in done), key=service_of):
+        reached = Needs((job,)).secrets & used
+        found.setdefault(service_of(job), [part for part in parts if part.name in reached and not part.dispensable])
+    return {service: same for service, same in found.items() if same}
+
+
+def outran(revisions: Sequence[history.Revision], service: str, moment: datetime) -> bool:
+    """Tell whether the running version of a service has a migration that ran after a moment."""
+    served = [each for each in revisions if each.status in (history.DEPLOYED, history.SUPERSEDED) and each.created < str(stamp(moment))]
+    return bool(served and migration.pending(served[-1].manifests, history.standing(revisions), service))

@@ -1,0 +1,79 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stop services while their data is replaced, and start them again."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries, wait
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANAGED
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
+
+_DEPLOYMENT, _CRON_JOB, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["", "v1", "Pod"]
+_OURS = f"{MANAGED}=slipway"
+_SECONDS, _POLL_SECONDS = 300.0, 0.5
+
+
+@dataclass(frozen=True)
+class Services:
+    """Workloads are named ``<kind>/<name>``, and have their number of pods; a CronJob has 1."""
+
+    client: Client
+    namespace: str
+    progress: Progress
+
+    def running(self, names: Collection[str]) -> dict[str, int]:
+        """Return the workloads of these services, without those that somebody has stopped."""
+        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self._of(names, _DEPLOYMENT)}
+        found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self._of(names, _CRON_JOB)}
+        return {workload: pods for workload, pods in found.items() if pods}
+
+    def stop(self, names: Collection[str], workloads: Mapping[str, int]) -> None:
+        """Return when no pod of these services runs. An autoscaler leaves a workload without pods alone."""
+        self._scale(dict.fromkeys(workloads, 0))
+        until = self.client.clock() + _SECONDS
+        self.progress(Passing(f"Stopping {', '.join(names)}"))
+        while pods := self._of(names, _POD, "status.phase!=Succeeded,status.phase!=Failed"):
+            if self.client.clock() > until:
+                raise NotReady(f"the pods {', '.join(map(_name, pods))} still use the data: wait for their end, or delete them, and repeat this command")
+            self.client.sleep(_POLL_SECONDS)
+
+    def remove(self, names: Collection[str]) -> None:
+        """Delete the workloads of these services, which the next release creates again. Return when no pod of them runs."""
+        for kind in (_DEPLOYMENT, _CRON_JOB):
+            for each in self._of(names, kind):
+                self.client.delete(kind, self.namespace, _name(each))
+        self.stop(names, {})
+
+    def start(self, workloads: Mapping[str, int]) -> None:
+        self._scale(workloads)
+
+    def wait(self, workloads: Collection[str]) -> None:
+        """Raise ``NotReady`` with the cause if a workload does not start."""
+        found = [each for each in self._find(_DEPLOYMENT) if f"Deployment/{_name(each)}" in workloads]
+        wait.ready_within(self.client, _SECONDS, found, _OURS, self.progress)
+
+    def _of(self, names: Collection[str], kind: Kind, fields: str = "") -> list[Object]:
+        return [each for each in self._find(kind, fields) if service_of(each) in names]
+
+    def _find(self, kind: Kind, fields: str = "") -> list[Object]:
+        found = self.client.find(kind, self.namespace, _OURS, fields)
+        return primaries.with_primaries(found, primaries.lookup(self.client, self.namespace)) if kind == _DEPLOYMENT else found
+
+    def _scale(self, workloads: Mapping[str, int]) -> None:
+        for workload, pods in workloads.items():
+            kind, name = workload.split("/")
+            if kind == _CRON_JOB.kind and self.client.get(_CRON_JOB, self.namespace, name):
+                self.client.merge(_CRON_JOB, self.namespace, name, {"spec": {"suspend": None if pods else True}})
+            elif kind == _DEPLOYMENT.kind and self.client.get(_DEPLOYMENT, self.namespace, name):
+                self.client.merge(_DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
+
+
+def _name(found: Object) -> str:
+    return str(found["metadata"]["name"])

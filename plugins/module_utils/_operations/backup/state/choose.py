@@ -1,0 +1,66 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide from which history and state a rebuild starts, and which data it brings back. Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import RELEASES, SECRETS, Notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Snapshot, holding
+
+
+@dataclass(frozen=True)
+class Scene:
+    """``histories``: oldest first. ``current``: the cluster's, or "". ``states``: lists those of a history. ``empty``: the cluster has never held data."""
+
+    histories: Sequence[str]
+    current: str
+    states: Callable[[str], Sequence[Snapshot]]
+    notes: Notes
+    empty: bool
+    lost: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class Source:
+    """``only``: the names of the data to bring back; None for all. ``over``: the saved secrets and records replace those that exist."""
+
+    history: str
+    snapshot: Snapshot
+    only: Sequence[str] | None = None
+    over: bool = True
+
+
+def source(scene: Scene, history: str, wanted: moments.Wanted) -> Source | None:
+    """Return None if nothing is lost, and nothing earlier is asked for."""
+    notes = scene.notes
+    if history or wanted != moments.LATEST or scene.empty:
+        return _first(scene, [history] if history else scene.histories[::-1], wanted) or _refuse(scene, history, wanted)
+    if scene.lost or notes.emptied:
+        name, only = (notes.history, scene.lost) if scene.lost else (notes.earlier, notes.emptied)
+        found = _first(scene, [name], wanted) or _refuse(scene, name, wanted)
+        return Source(name, found.snapshot, only, over=not scene.lost and bool({SECRETS, RELEASES} & set(only)))
+    return None if notes.rebuilt else _first(scene, [name for name in reversed(scene.histories) if name < scene.current], wanted)
+
+
+def _first(scene: Scene, histories: Sequence[str], wanted: moments.Wanted) -> Source | None:
+    return next((Source(name, found) for name in histories if (found := holding(scene.states(name), wanted))), None)
+
+
+def _refuse(scene: Scene, history: str, wanted: moments.Wanted) -> Source:
+    states = [each for name in ([history] if history else scene.histories) for each in scene.states(name)]
+    where = f"the history {history}" if history else "the store"
+    if not states or wanted == moments.LATEST:
+        alone = "If it has data, start empty, and restore each service with -e service=NAME -e history=NAME -e to=latest"
+        raise NotFound(f"{where} has no saved secrets and records, because no run with backups has ended there. {alone}")
+    if isinstance(wanted, datetime):
+        first = moments.written(min(each.at for each in states).replace(microsecond=0))
+        raise InvalidInput(f"{moments.written(wanted)} is outside the kept range of {where}, which begins after {first}; choose a later moment, or latest")
+    names = list(dict.fromkeys(each.point for each in reversed(states) if each.point))[:5]
+    known = f"its newest points are {', '.join(names)}" if names else moments.FORMS
+    raise InvalidInput(f"{where} has no point {wanted} of the whole environment; {known}. For a point of one service, add -e service=NAME")

@@ -1,0 +1,89 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find out whether an environment has a cluster, and give the other files of this package their way into it."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman as _podman
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part, Site, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import tell
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, of_cluster
+
+
+@dataclass(frozen=True)
+class Place:
+    """``option``: the option ``site``."""
+
+    option: Mapping[str, Any]
+    home: Home
+    progress: Progress
+
+    @cached_property
+    def cluster(self) -> documents.Store | None:
+        """The documents in the cluster; None if there is no cluster. Raises ``Unreachable`` if that is unknown."""
+        home = self.home
+        if home.provider == "eks" and self.aws.find("eks", "describe_cluster", name=home.cluster) is None:
+            return None
+        if home.provider == "kind" and not home.kubeconfig.exists():
+            return None
+        try:
+            found = home.store()
+            if found is None:
+                raise Unreachable(f"{home.kubeconfig} is missing")
+            found.client.get(BUILT_IN["", "v1", "Secret"], home.namespace, "slipway")
+        except (Unreachable, Denied, InvalidInput) as error:
+            if (home.provider == "kind" and not self._has_nodes()) or (home.provider == "eks" and not self._has_addons()):
+                return None
+            raise Unreachable(f"the cluster of {home.environment} gives no answer: {error.message}") from None
+        return found
+
+    def _has_addons(self) -> bool:
+        """The role ``eks`` ends with an add-on. A cluster without any is still being made, and has no data."""
+        return bool(self.aws.listed("eks", "list_addons", "addons", clusterName=self.home.cluster))
+
+    def _has_nodes(self) -> bool:
+        podman = shutil.which("podman")
+        return bool(podman and Engine(podman, _podman.environment(build_cache.cache_dir())).nodes(self.home.cluster))
+
+    @cached_property
+    def aws(self) -> Aws:
+        return Aws(Access(self.home.aws["region"], self.home.aws["profile"]), self.progress)
+
+    @cached_property
+    def given(self) -> Given:
+        """The settings of backups, with the cluster's store. The results of the roles may name a cluster that is gone, or lack a new one."""
+        given, kubeconfig = Given.of(self.option["backups"]), str(self.home.kubeconfig) if self.cluster else ""
+        return of_cluster(replace(given, kubeconfig=kubeconfig, secrets={**given.secrets, "kubeconfig": kubeconfig}))[0]
+
+    def site(self, store: Store | None) -> Site:
+        option = {**self.option, "state": {**self.option["state"], "kubeconfig": str(self.home.kubeconfig)}}
+        return replace(site_of(option, self.progress, with_store=False), store=store)
+
+    @property
+    def rds_name(self) -> str:
+        """The name of the RDS instance; empty for another provider."""
+        return str(self.option.get("rds_name") or "")
+
+    def command(self, playbook: str, **variables: str) -> str:
+        return tell.command(self.option["commands"], playbook, **variables)
+
+    @property
+    def parts(self) -> list[Part]:
+        """The parts that the roles have declared, and that are saved."""
+        return [part for part in declared(self.site(None).results) if not part.dispensable]

@@ -1,0 +1,110 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Copy the released images to the second registry, and back into a registry that lacks them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access as AwsAccess
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, refusals
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Registries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Keychain
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import CARRY, CHANGED, FAILED, REQUIRE, Image, Promoted, Request
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import ensure as repositories
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import options as repository_options
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Registry
+
+
+def released(revisions: Sequence[Revision], hosts: Collection[str]) -> dict[str, str]:
+    """Return the images, in these registries, of the releases that one can return to. Each has its version, or "" if a later image has taken that."""
+    found: dict[str, str] = {}
+    for each in (one for one in reversed(revisions) if one.status in (history.DEPLOYED, history.SUPERSEDED)):
+        tags = {version.image: version.tag for version in versions(each.manifests).values()}
+        for image in sorted(images_of(each.manifests) - found.keys()):
+            taken = {tag for other, tag in found.items() if other.partition("@")[0] == image.partition("@")[0]}
+            found[image] = tags.get(image, "") if tags.get(image) not in taken else ""
+    return {image: tag for image, tag in found.items() if image.partition("/")[0] in hosts}
+
+
+def send(images: Collection[str], running: Collection[str], second: Registry, access: Access, check_mode: bool) -> tuple[bool, list[str]]:
+    """Copy images with their signatures. Return whether anything changed, and warnings."""
+    copies = [Image(source, _in(second, source), (_tag(source),)) for source in map(Reference.parse, images)]
+    if ecr.is_ecr(second.host) and copies:
+        wanted = tuple(repository_options.Repository(name) for name in sorted({each.destination.repository for each in copies}))
+        if (
+            repositories.ensure(Aws(AwsAccess(ecr.region_of(second.host), second.profile)), repository_options.Request(wanted), check_mode).changed
+            and check_mode
+        ):
+            return True, []
+    access = _with(access, second)
+    # Only with REQUIRE does an image that is there already get its later statements. It refuses an image without any.
+    done = _promote(copies, access, REQUIRE, check_mode)
+    bare = [each for each in copies if done[each].reason == refusals.POLICY_REFUSED]
+    done |= _promote(bare, access, CARRY, check_mode)
+    return any(each.state == CHANGED for each in done.values()), _judged(
+        done, {Reference.parse(image).digest for image in running}, f"copied to {second.prefix}"
+    )
+
+
+def fetch(images: Mapping[str, str], running: Collection[str], second: Registry | None, access: Access) -> list[str]:
+    """Copy back the images that their registry lacks. Return warnings; raise if one of ``running`` stays missing."""
+    with Registries(access) as connect:
+        lacking = [image for image in images if not _has(connect, Reference.parse(image))]
+    if second is None:
+        if needed := sorted({*lacking} & {*running}):
+            raise NotFound(f"the registry lacks {', '.join(needed)}, and slipway_backups names no second registry")
+        return [f"{image} is lost, so no rollback can return to it" for image in lacking]
+    copies = []
+    for image in lacking:
+        wanted = Reference.parse(image)
+        source = replace(_in(second, wanted), digest=wanted.digest)
+        copies.append(Image(source, Reference(wanted.registry, wanted.repository), (images[image] or _tag(wanted),)))
+    return _judged(_promote(copies, _with(access, second), CARRY, False), {Reference.parse(image).digest for image in running}, "copied back")
+
+
+def _has(connect: Registries, image: Reference) -> bool:
+    try:
+        connect(image.registry).manifest(image.repository, str(image.digest))
+    except NotFound:
+        return False
+    return True
+
+
+def _in(second: Registry, image: Reference) -> Reference:
+    return Reference.parse(f"{second.prefix}/{image.repository}")
+
+
+def _tag(image: Reference) -> str:
+    """A tag that never has to move, as a version may."""
+    return f"saved-{str(image.digest).partition(':')[2][:32]}"
+
+
+def _with(access: Access, second: Registry) -> Access:
+    """Add the credentials and the authority of the second registry."""
+    own = Keychain.from_file(second.auth_file).of(second.host) if second.auth_file else access.keychain.of(second.host)
+    own = ecr.keychain_of(own, second.host, second.profile or access.aws_profile)
+    ask = own.helpers.get(second.host) or own.helpers.get("")  # a helper for all registries must not answer for the first one
+    keychain = Keychain(own.entries, {second.host: ask} if ask else {}).over(access.keychain)
+    return replace(access, keychain=keychain, ca_files={second.host: second.ca_file} if second.ca_file else {})
+
+
+def _promote(images: Sequence[Image], access: Access, referrers: str, check_mode: bool) -> dict[Image, Promoted]:
+    return dict(zip(images, promote(Request(tuple(images), access, referrers, check_mode=check_mode)).images, strict=True)) if images else {}
+
+
+def _judged(done: Mapping[Image, Promoted], running: Collection[object], action: str) -> list[str]:
+    """The registry may have expired the image of an old release, which must not stop the copies of the running one."""
+    failed = {image: f"{each.source} was not {action}: {each.msg}" for image, each in done.items() if each.state == FAILED}
+    if needed := [text for image, text in failed.items() if image.source.digest in running]:
+        raise SlipwayError("\n".join(needed))
+    return list(failed.values())

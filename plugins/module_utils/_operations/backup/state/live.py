@@ -1,0 +1,161 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the state from an environment, and put a saved one into it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import object_name
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import ensure, options, read
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import SET, Stored, from_object, to_object
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import ensure as vault
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import former
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies as ledgers
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Bucket
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State
+
+_OF_THE_CLUSTER = (journal.GROUP, notes.GROUP, sleep_record.GROUP)
+"""Documents that are true only for the cluster that has them."""
+_ONLY_GROW = (ledgers.GROUP, confirmation.GROUP)
+_SET = "services"
+
+
+def read_state(place: Place, cluster: Store, key_files: Mapping[str, str]) -> State:
+    """``key_files``: paths by setting. A file that this machine lacks is left out."""
+    client, namespace = cluster.client, place.home.services_namespace
+    stored = secrets.read(client, _SET, place.given.secrets["namespace"])
+    state = State(
+        secrets=[_plain(each) for _, each in sorted(stored.store.items())],
+        documents={f"{each.group}/{each.name}": each.content for each in cluster.read() if each.group not in _OF_THE_CLUSTER},
+        keys={setting: read_file(Path(path), KEPT) for setting, path in key_files.items() if Path(path).is_file()},
+        # A release that has not ended was never judged, so a rebuild must not begin with it.
+        revisions=[each for each in history.read(client, namespace, namespace) if each.status != history.PENDING],
+    )
+    result = state.results.get("secrets", {})
+    by_operator = sorted({(each["namespace"], each["secret"]) for each in result.get("delivered") or ()} - stored.copies.keys())
+    copies = [*stored.copies.values(), *(from_object(found) for key in by_operator if (found := client.get(secrets.SECRET, *key)))]
+    return replace(
+        state,
+        copies=[_plain(each) for each in sorted(copies, key=lambda each: (each.namespace, each.name))],
+        managed=_managed(place, result.get("names") or ()) if place.given.secrets["provider"] == "aws" else {},
+    )
+
+
+def _plain(secret: Stored) -> Object:
+    """Leave out what others write: it would make each run save again."""
+    own = [
+        {key: value for key, value in marks.items() if key.startswith(("slipway.platform/", "app.kubernetes.io/"))}
+        for marks in (secret.labels, secret.annotations)
+    ]
+    return to_object(replace(secret, labels=own[0], annotations=own[1], resource_version=""))
+
+
+def _managed(place: Place, known: Sequence[str]) -> dict[str, dict[str, Any]]:
+    found = read.below(place.aws, f"{place.given.secrets['prefix']}/", known)
+    return {name: {"text": each.text, "tags": {key: each.tags[key] for key in each.tags.keys() & {ID}}} for name, each in found.items()}
+
+
+def put_files(place: Place, state: State, key_files: Mapping[str, str], ledger: Path, over: bool) -> Iterator[str]:
+    """Write the CA, the descriptions of services, the ledger and the signers' keys to this machine. Yield warnings. ``over``: replace what it has."""
+    home = place.home
+    files.make_state_folder(home.state_dir)
+    if over:
+        # The results of the roles describe a cluster that is gone.
+        yield from cache.put(home, {name: each for name, each in state.group(cache.GROUP).items() if not name.startswith("results/")})
+        kept.put(home.state_dir, state.group(kept.GROUP))
+    records, here = b"".join(state.group(ledgers.GROUP).values()), read_file(ledger, KEPT) if ledger.exists() else b""
+    if records != here and records.startswith(here):
+        files.make_private_folder(ledger.parent)
+        files.write(ledger, records)
+    for setting, content in state.keys.items():
+        path = Path(key_files.get(setting) or home.state_dir / "keys" / setting)
+        if path.exists() and read_file(path, KEPT) != content:  # a key exists nowhere else, so it is never replaced
+            path = home.state_dir / "keys" / setting
+        if str(path) != key_files.get(setting):
+            yield f"the saved {setting} is now in {path}, because the inventory names none, or a file with another content"
+        files.make_private_folder(path.parent)
+        files.write_if_different(path, content)
+
+
+def put_state(place: Place, cluster: Store, state: State, over: bool) -> Iterator[str]:
+    """Write secrets, documents and releases. Yield warnings. Without ``over``, add only what is missing."""
+    client, namespace, settings = cluster.client, place.home.services_namespace, place.given.settings
+    # This run has opened the store with today's credentials.
+    spared = settings.store.credentials if isinstance(settings.store, Bucket) else ""
+    here = secrets.read(client, _SET, place.given.secrets["namespace"])
+    changes = [
+        secrets.Change(here.store.get(each.name), replace(each, namespace=here.namespace)) for each in map(from_object, state.secrets) if each.name != spared
+    ]
+    changes += [secrets.Change(here.copies.get((each.namespace, each.name)), each) for each in map(from_object, state.copies) if SET in each.labels]
+    in_vault = place.given.secrets["provider"] == former.VAULT
+    if in_vault:
+        yield from _put_in_vault(place, state, spared, over)
+    secrets.write(client, [each for each in changes if each.action == "created" or (over and each.action == "updated")])
+    if state.managed and not in_vault:
+        _put_managed(place, {name: each for name, each in state.managed.items() if name != spared}, over)
+    if over:
+        kept.put(place.home.state_dir, state.group(kept.GROUP))
+    yield from _put_documents(cluster, state, over)
+    if state.revisions and (over or not history.read(client, namespace, namespace)):
+        secrets.ensure_namespace(client, namespace, {})
+        history.put(client, namespace, namespace, state.revisions)
+
+
+def _put_in_vault(place: Place, state: State, spared: str, over: bool) -> Iterator[str]:
+    """The state has the mirrors of Vault's secrets. It may also be older than the move to Vault."""
+    stored = former.in_cluster({each.name: each for each in map(from_object, state.secrets)})
+    asked, prefix = state.results.get("secrets", {}).get("names") or (), f"slipway/{place.home.environment}/"
+    saved = {name: each for name, each in stored.items() if not each.discard or each.moves_unasked or name in asked}
+    saved |= {name: former.of_aws(name, each["text"], each["tags"], prefix) for name, each in state.managed.items() if not object_name(name)}
+    return vault.put_back(stores.folder(place.given.secrets), {name: each for name, each in saved.items() if name != spared}, over)
+
+
+def _put_managed(place: Place, managed: Mapping[str, Mapping[str, Any]], over: bool) -> None:
+    given = place.given.secrets
+    wanted = [
+        options.Secret(f"{given['prefix']}/{name}", text=each["text"], tags=tags.texts({**given["tags"], **each["tags"]})) for name, each in managed.items()
+    ]
+    there = {} if over else read.read(place.aws, options.Request(tuple(options.Secret(each.name) for each in wanted)))
+    request = options.Request(tuple(each for each in wanted if each.name not in there or there[each.name].deleted_on), purge_tags=False)
+    ensure.ensure(place.aws, request, False)
+    if over:  # a secret that was being deleted has its last value again, and only now can be compared
+        ensure.ensure(place.aws, request, False)
+
+
+def _put_documents(cluster: Store, state: State, over: bool) -> Iterator[str]:
+    here = {f"{each.group}/{each.name}": each for each in cluster.read()}
+    for path, content in sorted(state.documents.items(), key=lambda item: item[0].endswith(f"/{kept.INDEX}")):
+        group, _, name = path.partition("/")
+        seen = here.get(path)
+        if group == confirmation.GROUP:  # each line begins with its time
+            cluster.write(group, name, b"".join(sorted({*content.splitlines(True), *(seen.content if seen else b"").splitlines(True)})), seen)
+        elif group not in (cache.GROUP, ledgers.GROUP) and (over or seen is None):
+            cluster.write(group, name, content, seen)
+    saved, now = b"".join(state.group(ledgers.GROUP).values()), ledgers.from_cluster(cluster).data
+    if saved.startswith(now):
+        ledgers.to_cluster(cluster, saved)
+    elif not now.startswith(saved):
+        yield "the ledger stays as it is: it has records that the saved one lacks, and the saved one has others. That one stays in its history"
+
+
+def with_records_of(state: State, newest: State) -> State:
+    """Return an earlier state with the newest records and keys: going back in time must not undo an audit trail."""
+    growing = {path: content for path, content in newest.documents.items() if path.partition("/")[0] in _ONLY_GROW}
+    return replace(state, documents={**state.documents, **growing}, keys=newest.keys)

@@ -1,0 +1,255 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a rebuild, between which playbooks/rebuild.yml runs the roles. Each can be repeated, and none writes to the history that it reads."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
+from functools import cache, cached_property
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.choose import Chosen, as_released
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents, history
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part, kept_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import bring, journal, tell
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.services import Services
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import choose, images, live, losses, notes, save
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State, moved
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Plan
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, opened, remembered
+
+
+@dataclass(frozen=True)
+class Result:
+    """``plan``: for the later steps; empty if there is nothing to do. ``change``: a phrase for the question.
+
+    ``serving``: the saved release, as ``serving_info`` describes one. ``results_of_roles``: the saved results of the roles that a rebuild does not run first.
+    """
+
+    changed: bool = True
+    plan: dict[str, Any] = field(default_factory=dict)
+    change: str = ""
+    serving: Chosen = field(default_factory=Chosen)
+    results_of_roles: dict[str, Any] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)
+
+
+def plan(place: Place, to: str, name: str) -> Result:
+    """Choose what comes back, and show it. This only reads."""
+    asked = {"to": "" if to == moments.LATEST else to, "history": name}
+    wanted, cluster = moments.read(to or moments.LATEST, utc_now()), _cluster_if_any(place)
+    store, noted = opened(place.given, place.progress), notes.read(cluster)
+    if name:
+        store.at(name)
+    lost = losses.lost(noted.holders, losses.holders(place, cluster.client)) if cluster and noted.holders and not noted.unfinished else []
+    begun = noted.plan
+    if begun and not lost and (asked == begun.asked or not any(asked.values())):
+        place.progress(f"A rebuild from the history {begun.history} has not ended; this run finishes it")
+        return Result(False, asdict(begun), f"finish the rebuild of {place.home.environment}")
+    saved = cache(lambda each: Saved(store.at(each)))
+    empty = begun.fresh if begun and noted.unfinished else losses.is_empty(place, noted)
+    if not empty and not store.history and not noted.unfinished:
+        raise Conflict(
+            f"{place.home.environment} has data that was never saved to this store, and a rebuild would replace it: first run {place.command('site')}"
+        )
+    scene = choose.Scene([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
+    source = choose.source(scene, name, wanted)
+    if source is None:
+        place.progress("No data is absent. To return to earlier data, add -e to=... or -e history=NAME; for one service, also -e service=NAME")
+        return Result(False)
+    state, to = saved(source.history).load(source.snapshot.id), wanted if isinstance(wanted, str) else moments.written(wanted)
+    made = _with_parts(place, Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty), state, source.only)
+    if not empty:  # the services run, so a wrong moment must be known before they stop
+        Rebuild(place, made).targets(False)
+    for line in _described(place, made, source, state, scene):
+        place.progress(line)
+    what = "the whole environment" if source.only is None else ", ".join(source.only)
+    return Result(False, asdict(made), f"bring back {what} from the history {made.history}")
+
+
+def _cluster_if_any(place: Place) -> documents.Store | None:
+    try:
+        return place.cluster
+    except Unreachable as error:
+        remove = f"remove it with {place.command('teardown', save='false')}" if place.home.provider != "existing" else "name a new one in cluster_kubeconfig"
+        raise Unreachable(f"{error.message}\nSo it is unknown which data is lost. Bring the cluster back, or {remove}; then repeat this command.") from None
+
+
+def _with_parts(place: Place, made: Plan, state: State, only: Sequence[str] | None) -> Plan:
+    parts = [part for part in state.parts if only is None or part.name in only]
+    if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
+        parts = [part for part in parts if part.kind != "rds"]  # RDS has outlived the cluster, and is newer than any backup
+    server = [part for part in parts if part.kind == "postgres"]
+    absent = server and (place.cluster is None or losses.lacks_server(place.cluster.client, server[0]))
+    # An attempt with another moment may have left all or half of a server in a new cluster. Its databases are then swapped, too.
+    recovers = bool(absent or (server and made.fresh))
+    keeps = not made.fresh or any(losses.exists(place, part) for part in parts)
+    return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers, keeps=keeps)
+
+
+def _described(place: Place, made: Plan, source: choose.Source, state: State, scene: choose.Scene) -> list[str]:
+    goal = "the last backup" if made.to == moments.LATEST else made.to
+    serving = history.current(state.revisions)
+    lines = [f"From the history {made.history} in {place.given.settings.store.location}:"]
+    lines += [f"  {part.name} ({part.kind}) {f'returns to {goal}' if part.name in made.parts else 'stays as it is'}" for part in state.parts]
+    if made.over:
+        lines.append(f"  the secrets, the records and the CA return to {tell.when(source.snapshot.at)}")
+        lines += [f"  {name} runs {each.label}" for name, each in versions(serving.manifests if serving else ()).items()]
+    lines.append("Changes after that backup are lost." if made.to == moments.LATEST else "Changes after that are lost.")
+    if not made.fresh:
+        lines.append("The services stop until their data is back. Data that exists now is kept as a copy, and today's secrets stay in the store.")
+    if others := [name for name in reversed(scene.histories) if name not in (made.history, scene.current)]:
+        lines.append(f"Other histories, for -e history=NAME: {', '.join(others[:5])}")
+    return lines
+
+
+@dataclass(frozen=True)
+class Rebuild:
+    place: Place
+    plan: Plan
+
+    @cached_property
+    def _store(self) -> Store:
+        return opened(self.place.given, self.place.progress).at(self.plan.history)
+
+    @cached_property
+    def _saved(self) -> Saved:
+        return Saved(self._store)
+
+    @cached_property
+    def _state(self) -> State:
+        state, newest = self._saved.load(self.plan.snapshot), self._saved.snapshots()[-1].id
+        state = state if newest == self.plan.snapshot else live.with_records_of(state, self._saved.load(newest))
+        return moved(state, self.place.site(None).results.get("registry", {}).get("host", ""))
+
+    @property
+    def _cluster(self) -> documents.Store:
+        if self.place.cluster is None:
+            raise Unreachable(f"the cluster of {self.place.home.environment} is gone: repeat this command")
+        return self.place.cluster
+
+    @property
+    def _swapped(self) -> list[Part]:
+        """The parts that come back beside the live data, as the roles declare them now."""
+        now = {(part.kind, part.name): part for part in self.place.parts}
+        return [now.get((part.kind, part.name), part) for part in self._state.parts if part.name in {*self.plan.parts} - {*self.plan.server}]
+
+    def _note(self, **changes: Any) -> None:
+        noted = notes.read(self._cluster)
+        same = noted.plan and replace(noted.plan, swap="", restored=False) == replace(self.plan, swap="", restored=False)
+        notes.write(self._cluster, replace(noted, plan=replace(noted.plan if noted.plan and same else self.plan, **changes)))
+
+    def files(self, request: save.Request, scope: Mapping[str, Any], services: Sequence[Mapping[str, Any]], registry_dir: str) -> Result:
+        """Bring back the files of this machine, which the registry and the cluster need to start."""
+        warnings = []
+        if self.place.cluster:
+            if self.plan.over and not self.plan.fresh and not notes.read(self._cluster).plan:
+                warnings += save.save(self.place, request, False).warnings
+            self._note()
+        if not self.plan.restored:
+            warnings += live.put_files(self.place, self._state, request.key_files, Path(scope["ledger"]), self.plan.over)
+            if registry_dir and self.plan.over:
+                self._saved.restore_images(Path(registry_dir))
+        return replace(self._released(scope, services), warnings=warnings)
+
+    def records(self) -> Result:
+        """Bring back secrets and records, before any role would make new ones."""
+        if self.plan.restored:
+            return Result(False)
+        self._note()
+        # A shared cluster outlives its environments. And the log of the empty instance that replaces a lost one would be the newest of the history.
+        anew = self.plan.fresh or any(part.kind == "rds" and not losses.exists(self.place, part) for part in self._swapped)
+        if anew and remembered(self.place.given).history == self.plan.history:
+            self._store.begin_history()
+        client, namespace = self._cluster.client, self.place.home.services_namespace
+        migrations.forget(client, namespace)
+        running = versions(history.standing(history.read(client, namespace, namespace)))
+        names = sorted({*(running if self.plan.over else ()), *(name for part in self._swapped for name in part.services)})
+        if names and not self.plan.fresh:
+            Services(client, namespace, self.place.progress).remove(names)
+        return Result(warnings=list(live.put_state(self.place, self._cluster, self._state, self.plan.over)))
+
+    def targets(self, strict: bool) -> dict[str, Any]:
+        """Return the state to restore of each part. Without ``strict``, leave out the parts that have no backup at all."""
+        site, wanted = self.place.site(self._store), moments.read(self.plan.to, utc_now())
+        found = kept_of(self._swapped, site)
+        if not (self.plan.fresh or any(self.plan.asked.values())):
+            found = {part.name: losses.before(self._cluster.client, part, found[part.name]) for part in self._swapped}
+        unsaved = [name for name, each in found.items() if not each.points and not each.span]
+        if unsaved and strict:
+            again = self.place.command("restore", **self.plan.asked, start="empty")
+            raise InvalidInput(f"the history {self.plan.history} has no backup of {', '.join(unsaved)}\n  next:  {again}  # go on without that data")
+        return {name: moments.target(wanted, each, name) for name, each in found.items() if name not in unsaved}
+
+    def data(self, may_be_empty: bool, damaged: bool) -> Result:
+        """Restore and swap the parts. Their services do not run."""
+        if self.plan.restored:
+            return Result(False)
+        place, cluster = self.place, self._cluster
+        swaps = Swaps(place.site(self._store), journal.Journal(cluster), Services(cluster.client, place.home.services_namespace, place.progress))
+        begun = notes.read(cluster).plan
+        swap = next((each for each in swaps.journal.read() if begun and each.name == begun.swap), None)
+        warnings = []
+        if swap is None:
+            targets = self.targets(not may_be_empty)
+            warnings = [f"{part.name} has no backup, and is left as it is" for part in self._swapped if part.name not in targets]
+            if parts := [part for part in self._swapped if part.name in targets]:
+                wanted = bring.Plan(parts, f"bring back {', '.join(targets)} from the history {self.plan.history}", targets, [])
+                swap = bring.prepare(swaps, bring.Request("", self.plan.asked["to"], history=self.plan.asked["history"]), wanted, damaged)
+                self._note(swap=swap.name)
+        swap = swaps.carry_out(swap) if swap and swap.state != journal.DONE else swap
+        noted = notes.read(cluster)
+        notes.write(cluster, replace(noted, holders={}, plan=replace(self.plan, restored=True)))
+        # A lost claim leaves no old data. Without ``keeps``, the roles have just made the servers, and no service has written to them.
+        if swap and not (self.plan.keeps and any(copy.label == swap.name for kind, part in swaps.each(swap.parts) for copy in kind.copies(part))):
+            swaps.delete(swap)
+        elif swap:
+            for line in tell.kept_copies([swap], place.option["commands"]):
+                place.progress(line)
+        return Result(warnings=warnings)
+
+    def images(self, request: save.Request, scope: Mapping[str, Any], services: Sequence[Mapping[str, Any]]) -> Result:
+        """Make sure that the registry has the released images."""
+        revisions = self._revisions()
+        serving = history.current(revisions)
+        try:
+            running = images_of(serving.manifests if serving else ())
+            warnings = images.fetch(images.released(revisions, request.hosts), running, self.place.given.settings.registry, request.access)
+        except SlipwayError as error:
+            step = "The data is back. Push the image again and repeat this command, or release another version with site.yml or promote.yml."
+            raise type(error)(f"{error.message}\n{step}") from None
+        return replace(self._released(scope, services), warnings=warnings)
+
+    def finish(self, request: save.Request) -> Result:
+        """Save all into the cluster's own history. The state comes last, because it makes that history the one for the next rebuild."""
+        done = save.save(self.place, request, False, f"rebuilt-{utc_now():%Y%m%d-%H%M%S}")
+        noted = notes.read(self._cluster)
+        other = self.plan.history != noted.history
+        notes.write(self._cluster, replace(noted, plan=None, rebuilt=True, emptied=() if other else noted.emptied))
+        if other:
+            self.place.progress(f"Backups now go to the history {noted.history}. For a moment before now, add -e history={self.plan.history} to a restore")
+        return Result(warnings=done.warnings)
+
+    def _revisions(self) -> Sequence[history.Revision]:
+        namespace, cluster = self.place.home.services_namespace, self.place.cluster
+        here = history.read(cluster.client, namespace, namespace) if cluster and (self.plan.restored or not self.plan.over) else []
+        return [each for each in here if each.status != history.PENDING] or self._state.revisions
+
+    def _released(self, scope: Mapping[str, Any], services: Sequence[Mapping[str, Any]]) -> Result:
+        own = self.place.cluster if self.plan.restored or not self.plan.over else None
+        scene = Scene(scope, None, kept.Kept(own, self.place.home.state_dir), self._revisions())
+        results = {f"{role}_result": self._state.results[role] for role in ("image", "release") if role in self._state.results and self.plan.over}
+        return Result(serving=as_released(scene, checkout.listed(services, Path(scope["project_dir"]))), results_of_roles=results)

@@ -1,0 +1,124 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Save the state and the released images of an environment; before a teardown also its parts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, history
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save as parts
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import images, live, losses, notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, found, remembered
+
+
+@dataclass(frozen=True)
+class Request:
+    """``key_files``: the files of signers, by setting. ``access``: to the environment's registry. ``hosts``: the registries with its images."""
+
+    key_files: Mapping[str, str]
+    access: Access
+    hosts: frozenset[str]
+    point: str = ""
+
+
+@dataclass(frozen=True)
+class Result:
+    """``saved``: a phrase for each thing that was new."""
+
+    saved: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+
+    @property
+    def changed(self) -> bool:
+        return bool(self.saved)
+
+
+def save(place: Place, request: Request, check_mode: bool, with_parts: str = "") -> Result:
+    """``with_parts``: also save the parts, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
+    cluster = place.cluster
+    if cluster is None:
+        return Result()
+    noted = notes.read(cluster)
+    if not remembered(place.given).history:
+        unsaved = with_parts and not losses.is_empty(place, noted)
+        return Result(warnings=["nothing was saved, because no run of site.yml has turned the backups on"] if unsaved else [])
+    if noted.unfinished:
+        return Result(warnings=[f"nothing was saved, because a rebuild has not ended; its source, the history {noted.plan and noted.plan.history}, stays"])
+    now = losses.holders(place, cluster.client)
+    lost = losses.lost(noted.holders, now)
+    warnings = [f"{', '.join(lost)}: lost, and not saved again; the store keeps the last backup. To bring it back: {place.command('restore')}"] if lost else []
+    if {notes.SECRETS, notes.RELEASES} & set(lost):  # before the store is opened: an interrupted teardown has removed its password
+        return Result(warnings=warnings)
+    store = found(place.given, place.progress)
+    if store is None or not store.history:
+        said = f"{place.given.settings.store.location} lacks the history of this cluster: run {place.command('site')}, which begins one"
+        if with_parts:
+            raise NotFound(said)
+        return Result(warnings=[f"nothing was saved, because {said}"])
+    # Before its roles have run, and after a teardown has begun, an environment has nothing that may take the place of an earlier state.
+    if losses.is_empty(place, noted) and (len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")):
+        return Result()
+    intact = [part for part in place.parts if with_parts and now[part.name] and part.name not in lost]
+    points = [part.name for part in intact] if check_mode or not intact else _save_parts(place, cluster, store, intact, with_parts)
+    done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
+    if not check_mode:
+        holders = {name: noted.holders[name] if name in lost else holder for name, holder in now.items() if holder or name in lost}
+        notes.write(cluster, replace(noted, history=noted.history if lost else store.history, holders=holders))
+    return Result([*points, *done.saved], [*warnings, *done.warnings])
+
+
+def _save_parts(place: Place, cluster: documents.Store, store: Store, intact: Sequence[Part], name: str) -> list[str]:
+    """Return the names of the saved parts. Some can't be saved before the first release, and have no data until then."""
+    namespace = place.home.services_namespace
+    early = not history.current(history.read(cluster.client, namespace, namespace))
+    return [point.part for point in parts.save(place.site(store), intact, name, quick=True, early=early)]
+
+
+def _save_state(place: Place, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:
+    saved, state = Saved(store), live.read_state(place, cluster, request.key_files)
+    state, warnings = _with_absent_keys(state, saved, request.key_files)
+    folder = place.site(None).results.get("registry", {}).get("data_dir")
+    with Ticker(place.progress).during("Saving secrets, records and images"):
+        # The images come first, so that each saved release finds its own.
+        new = {"the images": bool(folder) and saved.save_images(Path(str(folder)), check_mode)}
+        new["the secrets, records and CA"] = saved.save(state, request.point, check_mode)
+        if any(new.values()) and not check_mode:
+            warnings += _expire(saved, place)
+        if second := place.given.settings.registry:
+            serving = history.current(state.revisions)
+            running = images_of(serving.manifests if serving else ())
+            new[f"the images in {second.prefix}"], more = images.send(
+                images.released(state.revisions, request.hosts), running, second, request.access, check_mode
+            )
+            warnings += more
+    return Result([name for name, changed in new.items() if changed], warnings)
+
+
+def _with_absent_keys(state: State, saved: Saved, key_files: Mapping[str, str]) -> tuple[State, list[str]]:
+    """A run on a machine without a signer's key must not drop it from the backups."""
+    absent = key_files.keys() - state.keys.keys()
+    earlier = saved.load(saved.snapshots()[-1].id).keys if absent and saved.snapshots() else {}
+    warnings = [f"{name} is not saved, because this machine has no file {key_files[name]}" for name in sorted(absent - earlier.keys())]
+    return replace(state, keys={**state.keys, **{name: earlier[name] for name in absent & earlier.keys()}}), warnings
+
+
+def _expire(saved: Saved, place: Place) -> list[str]:
+    try:
+        saved.expire(place.given.settings.keep, utc_now())
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        return [f"old secrets and records stay in the store until a later run: {error.message}"]
+    return []

@@ -1,0 +1,89 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The modules ``backup_state``, ``backup_start``, ``backup_region`` and ``backup_rebuild``."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import rebuild, region, save, start
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Plan
+
+
+def backup_state(params: dict[str, Any], check_mode: bool, progress: Progress) -> save.Result:
+    place, last = _place(params, progress), params["before"] == "teardown"
+    try:
+        return save.save(place, _saving(params), check_mode, f"teardown-{utc_now():%Y%m%d-%H%M%S}" if last else "")
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        if last:
+            loses = f"{place.command('teardown', save='false')}  # or lose the changes since the last backup"
+            said = f"nothing was removed, because the data can't be saved first: {error.message}\n  next:  mend that, and repeat this command\n  next:  {loses}"
+        else:
+            said = f"the run's changes are made, but not all are in the backups: {error.message}\n  next:  mend that, and run {place.command('backup')}"
+        if params["required"] or last:
+            raise type(error)(said, **error.facts) from None
+        return save.Result(warnings=[said])
+
+
+def backup_start(params: dict[str, Any], check_mode: bool, progress: Progress) -> start.Result:
+    request = start.Request(params["start"] == start.EMPTY, params["whole"], params["begins"], params["snapshot"])
+    return start.check(_place(params, progress), request, check_mode)
+
+
+def backup_region(params: dict[str, Any], check_mode: bool, progress: Progress) -> region.Result:
+    place, given = _place(params, progress), Given.of(params["site"]["backups"])
+    if check_mode and params["step"] in ("leave", "move"):
+        return region.Result(True)
+    return {
+        "check": lambda: region.check(given, progress),
+        "choose": lambda: region.choose(given, params["zones"], params["registry_provider"]),
+        "plan": lambda: region.plan(place, params["to"].strip(), params["site"].get("history") or ""),
+        "leave": lambda: region.leave(place),
+        "move": lambda: region.move(place.given, params["zones"], progress),
+    }[params["step"]]()
+
+
+def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress) -> rebuild.Result:
+    place, step = _place(params, progress), params["step"]
+    if step == "plan":
+        return rebuild.plan(place, params["to"].strip(), params["site"].get("history") or "")
+    if check_mode:
+        return rebuild.Result()
+    if not params["plan"]:
+        raise InvalidInput(f"the step {step} needs plan: pass the result of the step plan")
+    steps, scope, services = rebuild.Rebuild(place, Plan(**params["plan"])), params["scope"], params["services"]
+    by_name: dict[str, Callable[[], rebuild.Result]] = {
+        "files": lambda: steps.files(_saving(params), scope, services, params["registry_dir"]),
+        "records": steps.records,
+        "data": lambda: steps.data(params["start"] == start.EMPTY, params["damaged"]),
+        "images": lambda: steps.images(_saving(params), scope, services),
+        "finish": lambda: steps.finish(_saving(params)),
+    }
+    return by_name[step]()
+
+
+def _place(params: Mapping[str, Any], progress: Progress) -> Place:
+    if not params["home"]:
+        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
+    return Place(params["site"], Home.of(params["home"]), progress)
+
+
+def _saving(params: Mapping[str, Any]) -> save.Request:
+    signers = params["site"]["signers"].items()
+    files = {f"{name}.{key}": str(Path(signer[key]).expanduser()) for name, signer in signers for key in ("key_file", "password_file") if signer.get(key)}
+    registry, defaults = params["site"]["registry"], {name: each.get("default") for name, each in access.OPTIONS.items()}
+    # A stale result may name files that are gone.
+    given = {key: registry[key] for key in ("ca_file", "auth_file") if Path(registry.get(key) or "").is_file()}
+    hosts = frozenset(str(registry.get(key) or "").partition("/")[0] for key in ("host", "promoted"))
+    return save.Request(files, access.access(defaults | given | {"aws_profile": registry.get("aws_profile") or ""}), hosts, params.get("point", ""))

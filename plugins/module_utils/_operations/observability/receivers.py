@@ -1,0 +1,182 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Alertmanager's configuration: who gets which alerts.
+
+It has no secrets, only paths below ``SECRETS``, where the role mounts them. Source: https://prometheus.io/docs/alerting/0.25/configuration/
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import urlsplit
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import CRITICAL, PAGE, TICKET, urgency
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alerts import HEARTBEAT
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import LABEL
+
+Config = dict[str, Any]
+Values = Mapping[str, Any]
+Takes = Mapping[str, tuple[tuple[str, ...], tuple[str, ...]]]
+"""Required and optional options by type. A secret is `secret` or `secret_file`."""
+
+SECRETS = "/etc/alertmanager/secrets"
+
+_NOBODY = "nobody"
+_SHOWN = 5
+_REPEAT = {PAGE: "4h", TICKET: "1d"}
+_TAKES: Takes = {
+    "webhook": (("url",), ("secret",)),
+    "email": (("to", "from", "smarthost"), ("username", "secret")),
+    "pagerduty": (("secret",), ("url",)),
+}
+# These alerts of the platform say less than another one that fires, too. The label alertgroup keeps apart those of teams with the same names.
+_GRADED: Config = {
+    "source_matchers": ['alertname=~"VolumeAlmostFull|ErrorBudgetBurn|LatencyBudgetBurn"', f'severity="{PAGE}"'],
+    "target_matchers": [f'severity="{TICKET}"'],
+    "equal": ["alertname", "alertgroup", "namespace", "service", "persistentvolumeclaim"],
+}
+_MISSING: Config = {"source_matchers": ['alertname="TargetMissing"'], "target_matchers": ['alertname="TargetDown"'], "equal": ["alertgroup", "job"]}
+
+
+@dataclass(frozen=True)
+class Secret:
+    """A secret that Alertmanager reads at ``path``: the entry ``secret`` of the secret store, or the file ``file`` on the controller."""
+
+    path: str
+    secret: str
+    file: str
+
+
+def configuration(receivers: Sequence[Values]) -> Config:
+    """Create Alertmanager's configuration, or {} without receivers."""
+    check(receivers, _TAKES)
+    if not receivers:
+        return {}
+    beating = [receiver for receiver in receivers if receiver["heartbeat"]]
+    people = [receiver for receiver in receivers if not receiver["heartbeat"]]
+    routes = [_heartbeat(receiver["name"]) for receiver in beating]
+    # Alerts that no receiver of heartbeats takes must not reach people: this one always fires.
+    routes.append({"matchers": [f'alertname="{HEARTBEAT}"'], "receiver": _NOBODY})
+    paged = PAGE in _taken(receivers)
+    routes += [_route(receiver["name"], severity, paged) for receiver in people for severity in (PAGE, TICKET) if severity in receiver["severities"]]
+    return {
+        "route": {
+            "receiver": _NOBODY,
+            "group_by": ["alertname", "namespace", "service"],
+            "group_wait": "30s",
+            "group_interval": "5m",
+            "routes": routes,
+        },
+        "inhibit_rules": [*([_GRADED] if paged else []), _MISSING],
+        "receivers": [{"name": _NOBODY}, *(_receiver(receiver) for receiver in receivers)],
+    }
+
+
+def secrets(receivers: Sequence[Values]) -> list[Secret]:
+    """Return the secrets to mount, in the order of the receivers."""
+    return [Secret(_path(item), item["secret"] or "", item["secret_file"] or "") for item in receivers if _has_secret(item)]
+
+
+def untaken(receivers: Sequence[Values], own: Iterable[tuple[str, str]], watched: bool = False) -> list[str]:
+    """Return a warning for each severity that no receiver takes. ``own``: name and severity of the teams' alerts.
+
+    ``watched``: somebody looks at the pages of this environment, so it needs no receiver unless a team wants to be paged.
+    """
+    alerts, warnings = list(own), []
+    for severity in (each for each in (PAGE, TICKET) if each not in _taken(receivers)):
+        names = sorted({name for name, given in alerts if urgency(given) in (severity, None)})
+        if receivers or not watched or (names and severity == PAGE):
+            more = f" and {len(names) - _SHOWN} more" if len(names) > _SHOWN else ""
+            whose = "those of the platform" + (f", and {', '.join(names[:_SHOWN])}{more}" if names else "")
+            which = f"`{PAGE}` or `{CRITICAL}`, so these page nobody" if severity == PAGE else f"`{TICKET}`, `warning` and the like, so these reach nobody"
+            warnings.append(f"no receiver takes alerts of the severity {which}: {whose}; add one to observability_receivers, with `severities: [{severity}]`")
+    return warnings
+
+
+def _taken(receivers: Sequence[Values]) -> set[str]:
+    return {severity for receiver in receivers if not receiver["heartbeat"] for severity in receiver["severities"]}
+
+
+def _heartbeat(name: str) -> Config:
+    """Send the alert that always fires every few minutes. Its receiver raises the alarm when that stops."""
+    matchers = [f'alertname="{HEARTBEAT}"']
+    return {"matchers": matchers, "receiver": name, "group_wait": "0s", "group_interval": "1m", "repeat_interval": "5m", "continue": True}
+
+
+def _route(name: str, severity: str, paged: bool) -> Config:
+    """Select pages or everything else, so that an alert without a known severity is not lost. If nobody is ``paged``, a critical alert is a ticket."""
+    pages = f"(?i:{PAGE}|{CRITICAL})" if paged else PAGE
+    return {"matchers": [f'severity{"=~" if severity == PAGE else "!~"}"{pages}"'], "receiver": name, "repeat_interval": _REPEAT[severity], "continue": True}
+
+
+def _receiver(item: Values) -> Config:
+    create = {"webhook": _webhook, "email": _email, "pagerduty": _pagerduty}[item["type"]]
+    # A heartbeat that ends is no news for its receiver: the silence is.
+    return {"name": item["name"], f"{item['type']}_configs": [{"send_resolved": not item["heartbeat"], **create(item)}]}
+
+
+def _webhook(item: Values) -> Config:
+    return {"url": item["url"], **({"http_config": {"authorization": {"credentials_file": _path(item)}}} if _has_secret(item) else {})}
+
+
+def _email(item: Values) -> Config:
+    login = {"auth_username": item["username"], "auth_password_file": _path(item)} if item["username"] else {}
+    return {"to": item["to"], "from": item["from"], "smarthost": item["smarthost"], **login}
+
+
+def _pagerduty(item: Values) -> Config:
+    return {"routing_key_file": _path(item), **({"url": item["url"]} if item["url"] else {})}
+
+
+def _path(item: Values) -> str:
+    return f"{SECRETS}/{item['name']}"
+
+
+def _has_secret(item: Values) -> bool:
+    return bool(item["secret"] or item["secret_file"])
+
+
+# -- checks
+
+
+def check(receivers: Sequence[Values], takes: Takes) -> None:
+    """Raise ``InvalidInput`` for the first receiver that is incomplete or has options that its type does not take."""
+    seen: set[str] = set()
+    for index, item in enumerate(receivers):
+        where = f"receivers[{index}] ({item['name']})"
+        if not LABEL.fullmatch(item["name"]):
+            raise InvalidInput(f"{where}: the name may have only a-z, 0-9 and -")
+        if item["name"] in seen or item["name"] == _NOBODY:
+            raise InvalidInput(f"{where}: the name is already used; choose another")
+        seen.add(item["name"])
+        if fault := _fault(item, takes):
+            raise InvalidInput(f"{where}: {fault}")
+
+
+def _fault(item: Values, takes: Takes) -> str:
+    """Return the first problem of a receiver, or "". Never quote a URL: it may contain a credential."""
+    required, optional = takes[item["type"]]
+    given = {key for key in ("url", "to", "from", "smarthost", "username") if item[key]} | ({"secret"} if _has_secret(item) else set())
+    if item["secret"] and item["secret_file"]:
+        return "both `secret` and `secret_file` are given; keep one"
+    if missing := [key for key in required if key not in given]:
+        return f"a receiver of type {item['type']} needs `{missing[0]}`" + (" or `secret_file`" if missing[0] == "secret" else "")
+    if foreign := sorted(given - {*required, *optional}):
+        return f"a receiver of type {item['type']} has no `{foreign[0]}`; remove it"
+    if item["type"] == "email" and bool(item["username"]) != _has_secret(item):
+        return "a login needs `username` and `secret` (or `secret_file`); give both or neither"
+    return _url_fault(item["url"]) if item["url"] else ""
+
+
+def _url_fault(url: str) -> str:
+    try:
+        parts = urlsplit(url)
+        valid = parts.scheme in ("http", "https") and bool(parts.hostname) and parts.port != 0
+    except ValueError:
+        valid = False
+    if not valid:
+        return "`url` is not an address such as https://alerts.example.org/hook"
+    return "`url` contains a login; store the token as `secret`" if "@" in parts.netloc else ""

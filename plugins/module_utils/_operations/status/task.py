@@ -1,0 +1,139 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module environment_status. It decides which other modules to ask, and runs each in check mode."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, ClassVar
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started, with_verbs
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._operations.status import restart
+
+Answer = Mapping[str, Any]
+Run = Callable[[str, dict[str, Any], Progress], Answer]
+"""Runs a module of Slipway in check mode, by its name and with these options. Raises ``SlipwayError`` if it fails."""
+
+
+@dataclass(frozen=True)
+class Result:
+    """``versions``: the result of ``promotion_status``. ``faults``: by topic, why a strict look fails; empty if it passes."""
+
+    versions: dict[str, Any]
+    faults: dict[str, str]
+    unused_unknown: str
+    warnings: list[str]
+    changed: ClassVar[bool] = False
+
+
+@dataclass
+class _Asker:
+    run: Run
+    progress: Progress
+    warnings: list[str] = field(default_factory=list)
+
+    def __call__(self, step: str, module: str, options: Mapping[str, Any], progress: Progress | None = None) -> Answer:
+        self.progress(Passing(step))
+        try:
+            answer = self.run(module, {name: value for name, value in options.items() if value is not None}, progress or self.progress)
+        except SlipwayError as error:
+            raise SlipwayError(error.message, **error.facts | {"warnings": [*self.warnings, *error.facts.get("warnings", ())]}) from None
+        self.warnings += answer.get("warnings", ())
+        return answer
+
+    def optional(self, step: str, module: str, options: Mapping[str, Any]) -> Answer:
+        """Return only ``msg`` if the module fails. People look at the status just when something is broken, so that must not hide the rest."""
+        try:
+            return self(step, module, options)
+        except Exception as error:
+            return {"msg": str(error) or type(error).__name__}
+
+
+def environment_status(params: dict[str, Any], check_mode: bool, progress: Progress, run: Run, started: Started) -> Result:
+    ask, site = _Asker(run, progress), params["site"]
+    versions, pulled = _versions(ask, params)
+    door = site["commands"].get("door", "")
+    backups = ask("Show the age of the last backups and drill", "backup_status", {"site": site}, lambda line: progress(with_verbs(line, door)))
+    if params["home"]:
+        ask("Show who is changing the environment", "lease", {"home": params["home"], "required": False})
+    unknown = "" if params["asleep"] else _unused(ask, params, started.command("delete"))
+    found = faults(versions, pulled.get("findings", ()), backups["findings"])
+    # Asking podman takes time, so a healthy environment is spared it.
+    if (unknown or any(found.values())) and (advice := restart.look(site, (params["home"] or {}).get("host") or "", started)):
+        ask.warnings.append(advice)
+    return Result(dict(versions), found, unknown, ask.warnings)
+
+
+def faults(versions: Answer, pulled: Sequence[Answer], backups: Sequence[Answer]) -> dict[str, str]:
+    """``pulled``, ``backups``: findings, so none is good. An unknown arrival already makes the versions unknown."""
+    intended, healthy = versions["as_intended"], versions["healthy"]
+    return {
+        "services": "" if intended == healthy == "yes" else f"do all pods run the intended version? {intended}; are all services healthy? {healthy}",
+        "committed": "the cluster does not run all that is committed; see the table above" if _other_than(Verdict.UNKNOWN, pulled) else "",
+        "backups": "a backup or the last drill is bad or unknown; see their table above" if _other_than(Verdict.NOT_YET, backups) else "",
+    }
+
+
+def _other_than(verdict: Verdict, findings: Sequence[Answer]) -> bool:
+    return any(each["verdict"] != verdict for each in findings)
+
+
+def _versions(ask: _Asker, params: Mapping[str, Any]) -> tuple[Answer, Answer]:
+    """Return the results of ``promotion_status`` and, for a cluster that pulls its state, of ``tree_info``."""
+    site, tree = params["site"], params["tree"]
+    store, namespace = site["state"], site["services_namespace"]
+    place = {"kubeconfig": store["kubeconfig"], "namespace": namespace}
+    ledger = ask("Update the ledger from cluster and registry", "promotion_ledger", _ledger(params))
+    kept = {"store": store, "store_optional": True, "namespace": namespace, "directory": params["directory"]}
+    waiting = ask("Read the waiting promotions", "promotion_waiting", kept)
+    released = list(site["results"].get("release_result", {}).get("services", ()))
+    committed = {**place, "tree": tree, "environment": store["environment"], "services": released}
+    pulled = ask("Compare the committed versions with those that run", "tree_info", committed) if tree else {}
+    rollout = {} if tree else ask.optional("Read where a rollout stands", "rollout", {**place, "name": namespace})
+    here = {
+        **place,
+        "name": store["environment"],
+        "ledger": params["ledger"],
+        "plans": waiting["plans"] or [""],  # an empty list would mean the file plan.json
+        "pulls": bool(tree),
+        "committed": pulled.get("committed", {}),
+        "rollouts": rollout.get("services", []),
+        "problem": ledger["problem"] or rollout.get("msg", ""),
+    }
+    return ask("Show the status", "promotion_status", {"environments": [here, *params["environments"]], "policy": params["policy"], "store": store}), pulled
+
+
+def _ledger(params: Mapping[str, Any]) -> dict[str, Any]:
+    site, names = params["site"], [each["name"] for each in params["services"] if "name" in each]
+    return {
+        **{name: params[name] for name in ("ledger", "policy", "environments", "ca_file", "auth_file")},
+        "environment": site["state"]["environment"],
+        "store": site["state"],
+        "repositories": [f"{params['destination']}/{name}" for name in names if params["destination"]],
+        "upstream_repositories": [f"{params['source']}/{name}" for name in names if params["source"]],
+        "aws_profile": site["aws"]["profile"],
+        "optional": True,
+    }
+
+
+def _unused(ask: _Asker, params: Mapping[str, Any], delete: str) -> str:
+    """Name the data that no service uses, or return why it is unknown."""
+    site = params["site"]
+    postgres = site["results"].get("postgres_result", {})
+    options = {
+        **site["aws"],
+        **{name: postgres.get("psql", {}).get(name) for name in ("namespace", "pod", "administrator")},
+        **{name: site[name] for name in ("services_namespace", "store_namespace")},
+        "kubeconfig": site["state"]["kubeconfig"],
+        "server_namespaces": params["server_namespaces"],
+        "bindings": postgres.get("bindings"),
+        "command": delete,
+    }
+    found = ask.optional("Look for databases and volumes that no service uses", "unused_data", options)
+    if "unused" in found and (site["backups"] or params["clones"]):
+        ask.optional("Name the old data that restores and clones have kept", "backup_copy", {"site": site})
+    return str(found.get("msg", ""))

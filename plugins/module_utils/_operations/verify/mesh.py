@@ -1,0 +1,140 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check the mesh with real connections to a pod of the service, from a pod inside the mesh and from a pod outside.
+
+In the mesh, every ``connect()`` succeeds, so only an answer counts. Policies first admit both pods: a refusal then comes from the mesh, and from nothing else.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import secrets
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import CONFIG_MAP, NETWORK_POLICY, POD, Cluster, Object, Subject, is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network, programs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
+
+CLAIM = "the pod proves its identity, and refuses plain text and callers that no policy names"
+ASKED = (
+    "from a pod in the mesh that a policy admits: each port of a pod of the service",
+    f"from a pod outside the mesh that a policy admits: the same ports in plain text, and port {mesh.TUNNEL} with TLS",
+    "from the first pod, after its AuthorizationPolicy was removed: the same ports",
+)
+POLICY_SECONDS = 30.0
+"""Time for a policy to reach the nodes."""
+_MARK = "slipway.platform/verifies-mesh"
+_ACCOUNT = BUILT_IN["", "v1", "ServiceAccount"]
+
+
+@dataclass(frozen=True)
+class Seen:
+    """``identity``: the name in the pod's certificate, if the mesh's CA has signed it; otherwise ``error`` says why not. ``exempt``: ports for plain text.
+
+    The ports that answered: an ``admitted`` pod in the mesh, a ``plain`` request, and a ``forbidden`` pod in the mesh.
+    """
+
+    account: str
+    identity: str
+    error: str
+    ports: Sequence[int]
+    exempt: Sequence[int]
+    admitted: Sequence[int]
+    plain: Sequence[int]
+    forbidden: Sequence[int]
+
+
+def judge(seen: Seen) -> Judgement:
+    if loose := [port for port in seen.plain if port not in seen.exempt]:
+        return Judgement(FAIL, f"a plain request from outside the mesh was answered at {_ports(loose)}; run site.yml, and read its warnings")
+    if seen.forbidden:
+        return Judgement(FAIL, f"a pod in the mesh that no policy names was answered at {_ports(seen.forbidden)}")
+    if not seen.identity:
+        return Judgement(FAIL if seen.error.startswith("SSLCertVerificationError") else UNKNOWN, f"the pod showed no certificate of the mesh: {seen.error}")
+    if not re.fullmatch(f"spiffe://[^/]+/{re.escape(seen.account)}", seen.identity):
+        return Judgement(FAIL, f"the pod's identity is {seen.identity}, but it should end with {seen.account}")
+    named = f"the pod is {seen.identity}"
+    if not seen.ports:
+        return Judgement(PASS, f"{named}; it has no TCP port to call")
+    if not seen.admitted:
+        return Judgement(UNKNOWN, f"{named}; no port answered an admitted pod's HTTP request, so a refusal proves nothing")
+    strict = [port for port in seen.admitted if port not in seen.exempt]
+    plain = [f"a plain request was refused at {_ports(strict)}"] if strict else []
+    plain += [f"plain text is allowed at {_ports(seen.exempt)}, for a caller outside the mesh"] if seen.exempt else []
+    return Judgement(PASS, "; ".join([named, *plain, f"a forbidden call failed at {_ports(seen.admitted)}, where an admitted one was answered"]))
+
+
+def _ports(numbers: Sequence[int]) -> str:
+    return f"port{'s' if len(numbers) > 1 else ''} {' and '.join(map(str, numbers))}"
+
+
+def check(cluster: Cluster, subject: Subject, python: Sequence[str]) -> tuple[Judgement, dict[str, Any]]:
+    if outside := [pod["metadata"]["name"] for pod in subject.pods if is_ready(pod) and not mesh.captured(pod)]:
+        return Judgement(FAIL, f"the pod {outside[0]} is outside the mesh; run site.yml, and read its warnings"), {"outside": outside}
+    if cluster.client.get(mesh.AUTHORIZATION, subject.namespace, mesh.GATE) is None:  # the check's own policy would then shut out all other callers
+        return Judgement(FAIL, f"the namespace lacks the AuthorizationPolicy {mesh.GATE}; run site.yml"), {}
+    pod = cluster.need(POD, subject.namespace, subject.target.pod)
+    address, root = pod["status"]["podIP"], cluster.need(CONFIG_MAP, subject.namespace, "istio-ca-root-cert")["data"]["root-cert.pem"]
+    ports = sorted({port["containerPort"] for each in pod["spec"]["containers"] for port in each.get("ports", ()) if port.get("protocol", "TCP") == "TCP"})
+    exceptions = cluster.client.get(mesh.AUTHENTICATION, subject.namespace, mesh.plain_ports_name(subject.service))
+    exempt = sorted(map(int, exceptions["spec"].get("portLevelMtls") or ())) if exceptions else []
+
+    def answered(source: Target, tried: Sequence[int]) -> list[int]:
+        found = network.connect(cluster, source, [network.Peer(str(port), address, port, "http") for port in tried], python, answers=True)
+        return [int(each["name"]) for each in found if each["answer"]]
+
+    with _probes(cluster, subject, python) as (name, inside, plain_pod):
+
+        def shown() -> Object:
+            asked = json.dumps({"host": address, "port": mesh.TUNNEL, "ca": root, "timeout": network.CONNECT_SECONDS})
+            return dict(read_json(cluster.execute(plain_pod, [*python, "-c", programs.IDENTITY, asked], network.CONNECT_SECONDS + 15), "the pod's answer"))
+
+        cluster.wait(lambda: bool(shown()["identity"]) and (not ports or bool(answered(inside, ports))), POLICY_SECONDS, 1.0)
+        certificate, admitted, plain = shown(), answered(inside, ports), answered(plain_pod, ports)
+        cluster.client.delete(mesh.AUTHORIZATION, subject.namespace, name)
+        cluster.wait(lambda: not answered(inside, admitted), POLICY_SECONDS, 1.0)
+        account = f"ns/{subject.namespace}/sa/{subject.service}"
+        seen = Seen(account, certificate["identity"], certificate["error"], ports, exempt, admitted, plain, answered(inside, admitted))
+    return judge(seen), asdict(seen)
+
+
+@contextmanager
+def _probes(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterator[tuple[str, Target, Target]]:
+    """Start a pod in the mesh and another outside, and admit both to the service. Yield the name of their account and policies, and the two pods."""
+    namespace, name, mark = subject.namespace, f"slipway-verify-{secrets.token_hex(4)}", {_MARK: subject.service}
+    theirs, ours = subject.deployment["spec"]["selector"], {"matchLabels": mark}
+    pods = {f"{name}-inside": mesh.AMBIENT, f"{name}-outside": "none"}
+
+    def create(kind: Kind, own: str, body: Object, labels: Object | None = None) -> None:
+        metadata = {"name": own, "namespace": namespace, "labels": mark | (labels or {})}
+        cluster.client.create(kind, {"apiVersion": kind.api_version, "kind": kind.kind, "metadata": metadata, **body})
+
+    def remove() -> None:
+        for kind in (mesh.AUTHORIZATION, NETWORK_POLICY, POD, _ACCOUNT):
+            for each in cluster.client.find(kind, namespace, f"{_MARK}={subject.service}"):
+                cluster.client.delete(kind, namespace, each["metadata"]["name"])
+
+    remove()  # a killed check may have left some
+    try:
+        create(_ACCOUNT, name, {})
+        create(NETWORK_POLICY, f"{name}-from", {"spec": {"podSelector": ours, "policyTypes": ["Egress"], "egress": [{"to": [{"podSelector": theirs}]}]}})
+        create(NETWORK_POLICY, f"{name}-to", {"spec": {"podSelector": theirs, "policyTypes": ["Ingress"], "ingress": [{"from": [{"podSelector": ours}]}]}})
+        for each, side in pods.items():
+            create(POD, each, {"spec": network.idle_pod(subject, python) | {"serviceAccountName": name}}, {mesh.LABEL: side})
+        if cluster.wait(lambda: all(is_ready(cluster.need(POD, namespace, each)) for each in pods), network.POD_SECONDS, 0.5) is None:
+            raise NotReady(f"the pods {' and '.join(pods)} in {namespace}, which call the service, were not ready within {network.POD_SECONDS:.0f} s")
+        address = cluster.need(POD, namespace, f"{name}-outside")["status"]["podIP"]
+        sources = [{"source": {"serviceAccounts": [f"{namespace}/{name}"]}}, {"source": {"ipBlocks": [address]}}]
+        create(mesh.AUTHORIZATION, name, {"spec": {"action": "ALLOW", "selector": theirs, "rules": [{"from": sources}]}})
+        yield name, Target(namespace, f"{name}-inside", network.IDLE), Target(namespace, f"{name}-outside", network.IDLE)
+    finally:
+        remove()

@@ -1,0 +1,212 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check network policies with real connections from the service's pod, and from a pod without policies as a control.
+
+The outside address is a listener on this machine's address towards the cluster, which is open only during the check.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import secrets
+import socket
+import threading
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import (
+    CONFIG_MAP,
+    NAMESPACE,
+    NETWORK_POLICY,
+    POD,
+    SECRET,
+    Cluster,
+    Object,
+    Subject,
+    is_ready,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge, programs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.secret import uses
+
+CLAIM = "the pod reaches what it needs, and nothing else"
+CONNECT_SECONDS = 5.0
+POD_SECONDS = 60.0
+DENY_SECONDS = 10.0
+# A resource of another type, or that the inventory provides, may speak any protocol, so a connection is enough. These get a message that they answer:
+# an SSLRequest (PostgreSQL protocol §55.2.10) with S or N, PING with PONG or NOAUTH.
+GREETING = {"postgresql": bytes.fromhex("0000000804d2162f"), "redis": b"PING\r\n", "outside": b"slipway\n", "tcp": b"\r\n", "provided": b""}
+# In a mesh, the node accepts every connection. Most servers answer this, if only with an error.
+_HTTP = b"GET /.well-known/slipway-verify HTTP/1.0\r\n\r\n"
+IDLE = "free"
+"""The container of a pod that only makes connections."""
+
+ENTRIES = ("type", "host", "port")  # of a binding; only these are read, and they are not secret
+
+
+@dataclass(frozen=True)
+class Peer:
+    """A server to connect to. ``type`` selects the message that it answers."""
+
+    name: str
+    host: str
+    port: int
+    type: str
+
+
+@dataclass(frozen=True)
+class Outside:
+    """The listener: its address and its answer."""
+
+    peer: Peer
+    word: str
+
+
+def check(cluster: Cluster, subject: Subject, needed: Sequence[Peer], python: Sequence[str]) -> tuple[Judgement, dict[str, Any]]:
+    """Try the needed peers and the outside address from the service's pod, and the outside address from a pod without policies."""
+    with listener(node_address(cluster)) as outside, _free_pod(cluster, subject, python) as free:
+        meshed = any(map(mesh.captured, subject.pods[:1]))
+        inside = connect(cluster, subject.target, [*needed, outside.peer], python, answers=meshed)
+        control = connect(cluster, free, [outside.peer], python)
+        denied = control
+        if _answered(control, outside):
+            cluster.client.create(NETWORK_POLICY, _deny_all(free.namespace))
+            # A policy needs a moment to reach the node. If the cluster does not enforce policies, this waits until the deadline.
+            cluster.wait(lambda: not _answered(connect(cluster, free, [outside.peer], python, 1.0), outside), DENY_SECONDS, 0.5)
+            denied = connect(cluster, free, [outside.peer], python, 2.0)
+    seen = {"outside": asdict(outside.peer), "from_service": inside, "from_free_pod": control, "from_denied_pod": denied}
+    tried = list(zip(needed, inside, strict=False))
+    unsure = [peer for peer, result in tried if meshed and peer.type == "provided" and peer.name not in GREETING and not result["answer"]]
+    allowed = {peer.name: bool(result["answer"]) for peer, result in tried if peer not in unsure}
+    failures = [result["error"] for peer, result in tried if not result["answer"] and peer not in unsure]
+    answers = (_answered(inside, outside), _answered(control, outside), _answered(denied, outside))
+    return judge.network(judge.Network(allowed, *answers, failures, [peer.name for peer in unsure])), seen
+
+
+def bound(cluster: Cluster, subject: Subject) -> list[Peer]:
+    """Return host and port of each binding that the service uses (Service Binding specification 1.0, well-known entries)."""
+    names = sorted({use.secret for use in uses(subject.deployment["spec"]["template"]["spec"], subject.container) if not use.optional})
+    bindings = [cluster.need(SECRET, subject.namespace, name) for name in names]
+    entries = [{key: base64.b64decode(value).decode() for key, value in (secret.get("data") or {}).items() if key in ENTRIES} for secret in bindings]
+    found = [Peer(entry["type"], entry["host"], int(entry["port"]), entry["type"]) for entry in entries if len(entry) == len(ENTRIES)]
+    return [*found, *_provided(cluster, subject)]
+
+
+def _provided(cluster: Cluster, subject: Subject) -> list[Peer]:
+    """Return host and port of each resource that the inventory provides. A ConfigMap of its binding has them."""
+    volumes = subject.deployment["spec"]["template"]["spec"].get("volumes", [])
+    names = [source["configMap"]["name"] for volume in volumes for source in volume.get("projected", {}).get("sources", []) if "configMap" in source]
+    data = [cluster.need(CONFIG_MAP, subject.namespace, name).get("data") or {} for name in names]
+    return [Peer(entry["type"], entry["host"], int(entry["port"]), "provided") for entry in data if all(entry.get(key) for key in ENTRIES)]
+
+
+def node_address(cluster: Cluster) -> str:
+    """Return the address at which the cluster's nodes reach this machine: the source address of its packets to a node."""
+    nodes = cluster.client.find(BUILT_IN["", "v1", "Node"])
+    addresses = [entry["address"] for node in nodes for entry in node["status"].get("addresses", []) if entry["type"] == "InternalIP"]
+    if not addresses:
+        raise NotReady("no node of the cluster has an address")
+    with socket.socket(socket.AF_INET6 if ":" in addresses[0] else socket.AF_INET, socket.SOCK_DGRAM) as probe:
+        probe.connect((addresses[0], 9))  # a datagram socket only looks up the route and sends nothing
+        return str(probe.getsockname()[0])
+
+
+@contextmanager
+def listener(address: str) -> Iterator[Outside]:
+    """Run a TCP server on a free port of ``address``. It answers every connection with the same word."""
+    word = f"slipway-{secrets.token_hex(8)}"
+    with socket.create_server((address, 0), family=socket.AF_INET6 if ":" in address else socket.AF_INET) as server:
+
+        def serve() -> None:
+            while True:
+                try:
+                    connection, _ = server.accept()
+                except OSError:
+                    return  # closed: the check is over
+                with connection:
+                    connection.settimeout(CONNECT_SECONDS)
+                    try:
+                        connection.sendall(word.encode())
+                        connection.recv(64)
+                    except OSError:
+                        continue
+
+        threading.Thread(target=serve, daemon=True).start()
+        try:
+            yield Outside(Peer("outside", address, server.getsockname()[1], "outside"), word)
+        finally:
+            server.shutdown(socket.SHUT_RDWR)
+
+
+def _answered(results: Sequence[dict[str, Any]], outside: Outside) -> bool:
+    return any(result["name"] == "outside" and result["answer"] == outside.word for result in results)
+
+
+def _greeting(peer: Peer, answers: bool) -> bytes:
+    """Return the message for a server. The name of a provided one is its type."""
+    known = GREETING.get(peer.type, b"")
+    return known or GREETING.get(peer.name) or _HTTP if answers else known
+
+
+def connect(
+    cluster: Cluster, target: Target, peers: Sequence[Peer], python: Sequence[str], timeout: float = CONNECT_SECONDS, answers: bool = False
+) -> list[dict[str, Any]]:
+    """Try the peers from a pod. With ``answers``, a bare connection counts for none of them."""
+    asked = [{"name": p.name, "host": p.host, "port": p.port, "send": _greeting(p, answers).hex(), "timeout": timeout} for p in peers]
+    printed = cluster.execute(target, [*python, "-c", programs.CONNECT, json.dumps(asked)], timeout * len(asked) + 15)
+    return [read_json(line, "the pod's answer") for line in printed.splitlines()]
+
+
+@contextmanager
+def _free_pod(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterator[Target]:
+    """Create a pod with the service's image in a new namespace without policies. Remove both afterwards."""
+    namespace = f"slipway-verify-{secrets.token_hex(4)}"
+    cluster.client.create(NAMESPACE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
+    try:
+        for entry in subject.deployment["spec"]["template"]["spec"].get("imagePullSecrets", []):
+            secret = cluster.need(SECRET, subject.namespace, entry["name"])
+            cluster.client.create(SECRET, {key: secret[key] for key in ("type", "data")} | _meta("v1", "Secret", namespace, entry["name"]))
+        cluster.client.create(POD, _meta("v1", "Pod", namespace, "free") | {"spec": idle_pod(subject, python)})
+        if cluster.wait(lambda: is_ready(cluster.need(POD, namespace, "free")), POD_SECONDS, 0.3) is None:
+            raise NotReady(f"the pod {namespace}/free, which checks the outside address, was not ready within {POD_SECONDS:.0f} s")
+        yield Target(namespace, "free", IDLE)
+    finally:
+        cluster.client.delete(NAMESPACE, None, namespace)
+
+
+def idle_pod(subject: Subject, python: Sequence[str]) -> Object:
+    """Return the specification of a pod with the service's image that only waits."""
+    template = subject.deployment["spec"]["template"]["spec"]
+    container = {
+        "name": IDLE,
+        "image": subject.container["image"],
+        "command": [*python, "-c", programs.IDLE],
+        "securityContext": subject.container.get("securityContext", {}),
+        "resources": {"requests": {"cpu": "10m", "memory": "32Mi"}, "limits": {"memory": "64Mi"}},
+    }
+    return {
+        "containers": [container],
+        "imagePullSecrets": template.get("imagePullSecrets", []),
+        "securityContext": template.get("securityContext", {}),
+        "automountServiceAccountToken": False,
+        "enableServiceLinks": False,
+        "restartPolicy": "Never",
+        "terminationGracePeriodSeconds": 1,
+        "activeDeadlineSeconds": 300,  # ends the pod if this program is killed
+    }
+
+
+def _deny_all(namespace: str) -> Object:
+    return _meta("networking.k8s.io/v1", "NetworkPolicy", namespace, "deny-all") | {"spec": {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}}
+
+
+def _meta(api_version: str, kind: str, namespace: str, name: str) -> Object:
+    return {"apiVersion": api_version, "kind": kind, "metadata": {"name": name, "namespace": namespace}}

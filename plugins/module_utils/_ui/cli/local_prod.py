@@ -1,0 +1,44 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb ``add-prod``. Each environment has an inventory of its own, so it needs a run of its own."""
+
+from __future__ import annotations
+
+import subprocess
+from dataclasses import replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import Place, inventories
+
+_NEXT = """
+local-stage and local-prod are ready. To promote a build into them:
+  ./slipway local deploy --tag build-1
+  ./slipway local scan --services-only
+  ./slipway local verify --no-rollout
+  ./slipway local-stage promote v1.0.0-rc.1 --candidate build-1
+  ./slipway local-stage scan --services-only
+  ./slipway local-prod promote v1.0.0 --candidate v1.0.0-rc.1
+Next: ./slipway local deploy --tag build-1"""
+
+
+def add(host: Place) -> int:
+    """Return the status of the first run that fails. The scan shows at once which database of vulnerabilities this machine can have."""
+    if status := _run(host, "guests"):
+        return status
+    for name in GUESTS:
+        if status := _provision(replace(host, inventory=inventories(host.project)[name])):
+            return status
+    if status := _run(host, "scan", services_only="true"):
+        return status
+    print(_NEXT)
+    return 0
+
+
+def _provision(guest: Place) -> int:
+    """A guest gets its first release by a promotion. From then on, site.yml keeps what was promoted."""
+    released = (guest.project / ".slipway" / guest.inventory.name / "results/release_result.json").exists()
+    return _run(guest, "site", *(() if released else ("--skip-tags", "image,release")))
+
+
+def _run(place: Place, playbook: str, *options: str, **variables: str) -> int:
+    return subprocess.run([*place.playbook(playbook, variables), *options], cwd=place.project, check=False).returncode

@@ -1,0 +1,182 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Show the logs of a service in the order of their times: those of its pods from the cluster, and those of pods that are gone from the log store."""
+
+from __future__ import annotations
+
+import heapq
+import re
+import subprocess
+import threading
+from collections import deque
+from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, Object, answer
+
+LINES = 100
+_PAUSE = 2.0
+_UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
+_TIME = re.compile(r"([0-9]{4}-[0-9-]{5}T[0-9:]{8})(?:\.([0-9]{1,9}))?(Z|[+-][0-9:]{5})")
+_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """Empty texts mean all. ``lines``: only the last ones."""
+
+    service: str = ""
+    process: str = ""
+    pod: str = ""
+    since: datetime | None = None
+    lines: int | None = LINES
+
+    def has(self, found: Object) -> bool:
+        return self.process in ("", labels.process(labels.of(found))) and self.pod in ("", found["metadata"]["name"])
+
+
+@dataclass(frozen=True, order=True)
+class Line:
+    """``time`` is in UTC with nine decimals, so that it sorts as text."""
+
+    time: str
+    source: str = field(compare=False)
+    text: str = field(compare=False)
+
+    def __str__(self) -> str:
+        return printable(f"{self.time[:19]}Z {self.source} ") + printable(_COLOUR.sub("", self.text), lines=True).replace("\n", "\n    ")
+
+
+@dataclass(frozen=True)
+class Source:
+    """A run of a container. ``previous``: the run before its last restart."""
+
+    identity: str
+    pod: str
+    container: str
+    main: bool
+    running: bool
+    previous: bool
+
+    @property
+    def name(self) -> str:
+        return self.pod if self.main else f"{self.pod}/{self.container}"
+
+
+Gone = Callable[[Wanted, Collection[str]], list[Line]]
+"""Returns the stored lines, except those of the containers with these identities."""
+
+
+def moment(text: str, now: datetime) -> datetime:
+    """Read the value of ``--since``. A time without a zone is in UTC, like those that are shown."""
+    try:
+        if re.fullmatch(r"(?:[0-9]{1,9}[smhd])+", text):
+            return now - timedelta(seconds=sum(int(count) * _UNITS[unit] for count, unit in re.findall(r"([0-9]+)(.)", text)))
+        found = datetime.fromisoformat(text)
+        return (found if found.tzinfo else found.replace(tzinfo=UTC)).astimezone(UTC)
+    except (ValueError, OverflowError):
+        raise InvalidInput(f"--since is `{text}`: write an age such as 30m, 2h or 7d, or a time such as 2026-12-01T10:00") from None
+
+
+def sortable(time: str) -> str:
+    """Convert a time of RFC 3339 for ``Line``; "" if it is none."""
+    if found := _TIME.fullmatch(time):
+        with suppress(ValueError, OverflowError):
+            return f"{datetime.fromisoformat(found[1] + found[3]).astimezone(UTC):%Y-%m-%dT%H:%M:%S}.{found[2] or '':0<9}"
+    return ""
+
+
+def sources(pods: Iterable[Object]) -> Iterator[Source]:
+    """Yield the containers whose logs the nodes have."""
+    for found in pods:
+        name, status = found["metadata"]["name"], found.get("status") or {}
+        for each in (*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())):
+            main, state, last = each["name"] == found["spec"]["containers"][0]["name"], each["state"], each.get("lastState", {}).get("terminated", {})
+            if last.get("containerID"):
+                yield Source(last["containerID"], name, each["name"], main, False, True)
+            if "waiting" not in state and each.get("containerID"):
+                yield Source(each["containerID"], name, each["name"], main, "running" in state, False)
+
+
+@dataclass
+class Reader:
+    """``show`` gets the lines, and ``progress`` the reasons why some are missing; ``whole`` is false after that."""
+
+    kubectl: Kubectl
+    wanted: Wanted
+    show: Callable[[Line], None]
+    progress: Progress
+    clock: Clock = field(default_factory=Clock)
+    whole: bool = True
+    _last: dict[str, str] = field(default_factory=dict)
+    _processes: list[subprocess.Popen[bytes]] = field(default_factory=list)
+
+    def sources(self) -> list[Source]:
+        return list(sources(filter(self.wanted.has, self.kubectl.items("pods", labels.selector(self.wanted.service)))))
+
+    def past(self, found: Collection[Source], gone: Gone | None) -> int:
+        """Show the lines up to now, and return their number."""
+        query = {"tailLines": str(self.wanted.lines)} if self.wanted.lines is not None else {}
+        streams: list[Iterable[Line]] = [self._read(each, self._start(each, query)) for each in found]
+        merged: Iterable[Line] = heapq.merge(*streams, gone(self.wanted, [each.identity for each in found]) if gone else ())
+        count = 0
+        for line in merged if self.wanted.lines is None else deque(merged, self.wanted.lines):
+            self.show(line)
+            count += 1
+        return count
+
+    def follow(self, known: Collection[Source], began: datetime) -> None:
+        """Show new lines until the user stops it, also those of pods that start later. A stream that breaks is resumed."""
+        threads: dict[str, threading.Thread] = {}
+        ended = {each.identity for each in known if not each.running}
+        for each in known if self.wanted.lines == 0 else ():
+            self._last[each.identity] = sortable(str(stamp(began)))
+        while True:
+            for each in known:
+                if each.identity not in ended and not (each.identity in threads and threads[each.identity].is_alive()):
+                    ended |= set() if each.running else {each.identity}
+                    threads[each.identity] = threading.Thread(target=self._pass_on, args=(each, self._start(each, {"follow": "true"})), daemon=True)
+                    threads[each.identity].start()
+            self.clock.sleep(_PAUSE)
+            self._processes = [each for each in self._processes if each.returncode is None]
+            try:
+                known = self.sources()
+            except CommandFailed as error:
+                known = []
+                self.progress(f"{error.message}; trying again")
+
+    def close(self) -> None:
+        for process in self._processes:
+            process.kill()
+
+    def _start(self, source: Source, query: dict[str, str]) -> subprocess.Popen[bytes]:
+        last = self._last.get(source.identity)
+        since = f"{last[:19]}Z" if last else stamp(self.wanted.since)
+        query = (
+            query | {"container": source.container, "timestamps": "true", "previous": str(source.previous).lower()} | ({"sinceTime": since} if since else {})
+        )
+        self._processes.append(self.kubectl.start(self.kubectl.path("pods", f"{source.pod}/log", "", **query)))
+        return self._processes[-1]
+
+    def _read(self, source: Source, process: subprocess.Popen[bytes]) -> Iterator[Line]:
+        shown = time = self._last.get(source.identity, "")
+        try:
+            for raw in answer(process):
+                first, _, text = raw.partition(" ")
+                time, text = (found, text) if (found := sortable(first)) else (time, raw)
+                if not shown or time > shown:
+                    self._last[source.identity] = time
+                    yield Line(time, source.name, text)
+        except CommandFailed as error:
+            self.whole = False
+            self.progress(f"lines of {source.name} are missing: {error.message}")
+
+    def _pass_on(self, source: Source, process: subprocess.Popen[bytes]) -> None:
+        for line in self._read(source, process):
+            self.show(line)

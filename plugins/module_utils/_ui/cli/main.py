@@ -1,0 +1,323 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carry out a command line of ``./slipway``. Each verb passes its words to a playbook or to kubectl."""
+
+from __future__ import annotations
+
+import _thread
+import os
+import signal
+import subprocess
+import sys
+import threading
+from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import closing, suppress
+from dataclasses import replace
+from functools import partial
+from itertools import takewhile
+from pathlib import Path
+from typing import NoReturn
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS, only_reads
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import Place, inventories, named_services, say
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, one_off, plays, pod, words
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
+
+MISTAKE, FAILED, INTERRUPTED = 2, 125, 130
+"""Exit statuses. Docker uses 125 for its own failures, too, so that they differ from those of most programs."""
+
+_DIRECT = ROOT / "plugins/plugin_utils/_direct_start.py"
+
+_READING = (
+    *("api-resources", "api-versions", "auth can-i", "auth whoami", "cluster-info", "describe", "diff", "events", "explain", "get", "help", "logs"),
+    *("port-forward", "rollout history", "rollout status", "top", "version", "wait"),
+)
+"""The commands of kubectl that change nothing."""
+
+
+def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
+    for each in (signal.SIGTERM, signal.SIGHUP):  # unwind, so that no kubectl stays behind
+        if signal.getsignal(each) == signal.SIG_DFL:
+            signal.signal(each, lambda number, _frame: sys.exit(128 + number))
+    try:
+        known = inventories(project)
+        services = partial(named_services, project, known)
+        if argv[:1] == ["completion"] and (argv[0] not in known or "".join(argv[1:2]) not in VERBS):
+            print(completion.answer(argv[1:], known, services))
+            return 0
+        line = words.read(argv, known, services)
+        if line.help:
+            print(line.help)
+            return 0
+        return _VERBS.get(line.verb, _plain)(Place(project, ansible, known[line.environment], line.options.get("confirm")), line)
+    except SlipwayError as error:
+        say(error.message)
+        return MISTAKE if isinstance(error, InvalidInput) else FAILED
+    except KeyboardInterrupt:
+        return INTERRUPTED
+
+
+def _become(argv: Sequence[str]) -> NoReturn:
+    """Replace this process, so that signals and the exit status need no passing on."""
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and programs would inherit that
+    os.execv(argv[0], list(argv))
+
+
+# -- verbs with a playbook
+
+
+def _play(place: Place, playbook: str, variables: Mapping[str, str]) -> NoReturn:
+    os.chdir(place.project)
+    given = {name: value for name, value in variables.items() if value}
+    python = Path(place.ansible).resolve().with_name("python")
+    direct = [str(python), "-P", str(_DIRECT)] if only_reads(playbook, given) and python.exists() else []
+    _become([*direct, *place.playbook(playbook, given)])
+
+
+def _file(line: Line, standard: int) -> str:
+    """Return the variable ``file``: the named one, or standard input or output under a number that Ansible's workers keep."""
+    if line.options.get("file", "-") != "-":
+        return plays.absolute(line.options["file"])
+    if os.isatty(standard):
+        raise InvalidInput(f"{line.verb} needs --file FILE, or {'> FILE' if standard else '< FILE'}")
+    kept = os.dup(standard)
+    os.dup2(2 if standard else os.open(os.devnull, os.O_RDONLY), standard)
+    return _inherited(kept)
+
+
+def _inherited(descriptor: int) -> str:
+    os.set_inheritable(descriptor, True)
+    return f"/dev/fd/{descriptor}"
+
+
+def _plain(place: Place, line: Line) -> int:
+    _play(place, *plays.call(line))
+
+
+def _dump(place: Place, line: Line) -> int:
+    _play(place, "dump", line.options | {"service": line.service, "file": _file(line, 1)})
+
+
+def _load(place: Place, line: Line) -> int:
+    service, file = line.service and place.service(line.service), _file(line, 0)
+    _play(place, "load", line.options | {"service": service, "file": file, "confirm": place.ask(f"replace the data of {service or 'the service'} with a dump")})
+
+
+def _restore(place: Place, line: Line) -> int:
+    whole = "all" in line.options
+    if whole and (line.service or "resource" in line.options):
+        raise InvalidInput("--all rebuilds the whole environment: leave it out, or name no service and no resource")
+    if not whole and "to" not in line.options:
+        raise InvalidInput(
+            f"restore needs --to MOMENT, such as 15m or latest; to list the points: ./slipway {line.environment} points. A dump needs the verb load"
+        )
+    _check_terminal(line)
+    return _plain(place, line if whole else replace(line, words=[place.service(line.service)]))
+
+
+def _clone(place: Place, line: Line) -> int:
+    if "from" not in line.options:
+        raise InvalidInput(f"clone replaces the data of {line.environment}; name its source with --from ENVIRONMENT")
+    _check_terminal(line)
+    return _plain(place, line)
+
+
+def _check_terminal(line: Line) -> None:
+    """The playbook asks when it has shown the loss, which may take long. Fail now if nobody could answer then."""
+    if line.options.keys().isdisjoint(["confirm", "check"]) and not os.isatty(0):
+        raise InvalidInput(f"{line.verb} asks first, and there is no terminal: add --confirm {line.environment}")
+
+
+def _secret(place: Place, line: Line) -> int:
+    action, service, name = _secret_words(place, line)
+    variables = {"service": service, "secret": name, "check": line.options.get("check", "")}
+    if action == "list":
+        _play(place, "secret", variables | {"list": "true"})
+    file = _file(line, 0) if action == "import" else ""
+    variables["confirm"] = "" if variables["check"] else place.ask(f"{action} the secret {name}" if name else "import secrets")
+    if action == "set":
+        _play(place, "secret", variables | {"file": _prompt(name) if os.isatty(0) and "file" not in line.options else _file(line, 0)})
+    _play(place, "secret", variables | ({"dotenv": file} if file else {"unset": "true"}))
+
+
+def _secret_words(place: Place, line: Line) -> tuple[str, str, str]:
+    """Return the action, the service and the name. No error quotes a name: other tools take NAME=VALUE or NAME VALUE."""
+    action, *rest = line.words or [""]
+    if action not in SECRET:
+        raise InvalidInput(f"secret needs one of its own verbs; {did_you_mean(action, SECRET)}")
+    usage = f"write ./slipway {line.environment} secret {action} {SECRET[action]}"
+    usage += {"set": "; the value comes from a prompt, --file or standard input, never from an argument", "import": " --file FILE"}.get(action, "")
+    name = rest.pop() if rest and "NAME" in SECRET[action] else ""
+    if len(rest) > 1 or "=" in "".join(line.words) or bool(name) != ("NAME" in SECRET[action]) or ("file" in line.options and action in ("list", "unset")):
+        raise InvalidInput(usage)
+    if rest and action != "unset" and rest[0] not in place.note.services:  # a service that is gone may have left a value
+        raise InvalidInput(f"{usage}. For the service: {did_you_mean(rest[0], place.note.services)}")
+    return action, "".join(rest), name
+
+
+def _prompt(name: str) -> str:
+    import getpass
+
+    reading, writing = os.pipe()
+    with suppress(EOFError):
+        os.write(writing, getpass.getpass(f"Value of {name} (not shown): ").encode())  # a terminal's line is shorter than a pipe
+    os.close(writing)
+    return _inherited(reading)
+
+
+def _add_prod(place: Place, _line: Line) -> int:
+    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import local_prod
+
+    return local_prod.add(place)
+
+
+def _key(place: Place, line: Line) -> int:
+    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import key
+
+    print(key.make(place.project, place.project / place.inventory, line))
+    return 0
+
+
+# -- verbs that use the cluster
+
+
+def _logs(place: Place, line: Line) -> int:
+    options, now = line.options, utc_now()
+    since, lines = logs.moment(options["since"], now) if "since" in options else None, line.number("lines", 0)
+    service = line.service and place.service(line.service)
+    wanted = logs.Wanted(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
+
+    def gone(wanted: logs.Wanted, alive: Collection[str]) -> list[logs.Line]:
+        from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import store
+
+        try:
+            pages, ca_file = place.result("observability", fresh=False), place.result("ingress", fresh=False).get("ca_file", "")
+            return store.read(place.kubectl, pages, ca_file, wanted, alive, say)
+        except SlipwayError as error:
+            say(f"the lines of pods that are gone are missing: {error.message}")
+            return []
+
+    with closing(logs.Reader(place.kubectl, wanted, _shown, say)) as reader:
+        found = reader.sources()
+        if not reader.past(found, gone if (since or not found) and lines != 0 else None) and lines != 0:
+            if wanted.process and not found:
+                known = {
+                    labels.process(labels.of(each)) for kind in ("deployments", "cronjobs") for each in place.kubectl.items(kind, labels.selector(service))
+                }
+                labels.choose("process", wanted.process, {*known, *labels.COMPONENTS})
+            say("there are no lines" + ("" if since or not found else "; --since 1d adds those of pods that are gone"))
+        if "follow" in options:
+            reader.follow(found, now)
+    return 0 if reader.whole else FAILED
+
+
+_PRINTING = threading.Lock()
+
+
+def _shown(line: logs.Line) -> None:
+    with _PRINTING:
+        try:
+            sys.stdout.buffer.write(f"{line}\n".encode())
+            sys.stdout.buffer.flush()
+        except BrokenPipeError:  # such as after `| head`; end as after Ctrl-C, also from a thread
+            os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+            _thread.interrupt_main()
+
+
+def _streams() -> list[str]:
+    return ["--stdin", *(["--tty"] if os.isatty(0) and os.isatty(1) else [])]
+
+
+def _run(place: Place, line: Line) -> int:
+    if line.verb == "run" and not line.rest:
+        raise InvalidInput(f"name the command after `--`: ./slipway {line.environment} run [SERVICE] -- COMMAND...")
+    seconds, service = line.number("deadline", 1) or one_off.SECONDS, place.service(line.service)
+    plan = one_off.Plan.of(place.kubectl, service, line.options.get("process", ""), line.options.get("tools", ""), place.note.tools_namespace)
+    place.consent(plan.action(line.rest) if line.rest else f"open a shell in {service}")
+    if os.isatty(2):
+        say(f"starting a pod with {plan.container['image']}")
+    with one_off.started(place.kubectl, plan, seconds, say) as container:
+        return _status_of(place.kubectl.argv("exec", *_streams(), *container, "--", *pod.command(line.rest or pod.SHELL)))
+
+
+def _status_of(argv: Sequence[str]) -> int:
+    status = subprocess.run(argv, check=False).returncode
+    return status if status >= 0 else 128 - status
+
+
+def _restart(place: Place, line: Line) -> int:
+    found = labels.workloads(place.kubectl, place.service(line.service), ["deployments"])
+    chosen = [found[labels.choose("process", line.options["process"], found)]] if "process" in line.options else found.values()
+    names = [f"deployment/{each['metadata']['name']}" for each in chosen]
+    return _status_of(place.kubectl.argv("rollout", "restart", *names)) or _status_of(place.kubectl.argv("rollout", "status", *names))
+
+
+def _psql(place: Place, line: Line) -> int:
+    from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import choose
+    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import psql
+
+    postgres = place.result("postgres")
+    binding = choose(postgres.get("bindings", []), line.service and place.service(line.service), line.options.get("resource", ""))
+    place.consent(f"use psql as {binding['service']}")  # without its arguments, which may have secrets
+    try:
+        with psql.session(place.kubectl, postgres, binding) as words:
+            return _status_of(place.kubectl.argv("exec", *_streams(), *words, *line.rest))
+    except CommandFailed:
+        if place.kubectl.items("deployments", labels.ASLEEP):
+            raise NotReady(f"{line.environment} is asleep, and so are its databases. To start them: ./slipway {line.environment} wake") from None
+        raise
+
+
+def _open(place: Place, line: Line) -> int:
+    service = line.service and place.service(line.service)
+    urls = {name: each["url"] for name, each in place.result("release").get("services", {}).items() if each.get("url")}
+    if service and service not in urls:
+        raise NotFound(f"{service} has no address: it is not released, or its score.yaml has no resource of type route")
+    url = urls[labels.choose("service", service, urls)]
+    print(printable(url), flush=True)
+    # Without a desktop, Python would start a browser in the terminal.
+    if url.startswith(("https://", "http://")) and (sys.platform == "darwin" or {"BROWSER", "DISPLAY", "WAYLAND_DISPLAY"} & set(os.environ)):
+        import webbrowser
+
+        webbrowser.open(url)
+    return 0
+
+
+def _kubectl(place: Place, line: Line) -> int:
+    if action := kubectl_change(line.rest):
+        place.consent(action)
+    _become(place.kubectl.argv(*line.rest))
+
+
+def kubectl_change(arguments: Sequence[str]) -> str:
+    """Describe a call of kubectl for the record; "" if it only reads. Options and assignments may have secrets, so the description ends before them."""
+    skipped = 2 if arguments[:1] in (["-n"], ["--namespace"]) else 0
+    named = list(takewhile(lambda word: not word.startswith("-") and "=" not in word, arguments[skipped:]))
+    if not arguments or any(named[: len(each.split())] == each.split() for each in _READING):
+        return ""
+    return " ".join(["run kubectl", *arguments[:skipped], *named, *(["..."] if len(named) + skipped < len(arguments) else [])])
+
+
+_VERBS: Mapping[str, Callable[[Place, Line], int]] = {
+    "logs": _logs,
+    "shell": _run,
+    "run": _run,
+    "restart": _restart,
+    "psql": _psql,
+    "dump": _dump,
+    "load": _load,
+    "restore": _restore,
+    "clone": _clone,
+    "secret": _secret,
+    "open": _open,
+    "kubectl": _kubectl,
+    "key": _key,
+    "add-prod": _add_prod,
+}
+"""The verbs that need more than their row in the table."""

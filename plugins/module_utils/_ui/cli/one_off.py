@@ -1,0 +1,104 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Start a pod for a one-off command, and remove it, however the caller ends."""
+
+from __future__ import annotations
+
+import secrets
+import shlex
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, Object, answer
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import pod
+
+SECONDS = 12 * 3600
+_START_SECONDS = 300
+_STUCK = ("CreateContainerConfigError", "CreateContainerError", "CrashLoopBackOff", "ImagePullBackOff", "InvalidImageName")
+
+
+@dataclass(frozen=True)
+class Plan:
+    """``template``: that of the process in the release. ``tools``: an image with BusyBox."""
+
+    service: str
+    template: Object
+    tools: str
+
+    @classmethod
+    def of(cls, kubectl: Kubectl, service: str, process: str, tools: str, tools_namespace: str) -> Plan:
+        found = labels.workloads(kubectl, service)
+        return cls(service, labels.template(found[labels.choose("process", process or labels.WEB, found)]), tools or _tools(kubectl, tools_namespace))
+
+    @property
+    def container(self) -> Object:
+        found: Object = self.template["spec"]["containers"][0]
+        return found
+
+    def action(self, words: Sequence[str]) -> str:
+        return f"run `{shlex.join(words)}` in {self.service}"
+
+
+def _tools(kubectl: Kubectl, namespace: str) -> str:
+    """Return the image of PostgreSQL's server or client: it has BusyBox, and every environment has it in its registry."""
+    found = kubectl.items("pods", f"{labels.NAME} in (postgres,postgres-client)", namespace)
+    if not found:
+        raise NotFound(f"the namespace {namespace} has no pod of PostgreSQL, whose image has the tools for this: name an image with BusyBox as `tools`")
+    return str(found[0]["spec"]["containers"][0]["image"])
+
+
+@contextmanager
+def started(kubectl: Kubectl, plan: Plan, seconds: int, progress: Progress) -> Iterator[list[str]]:
+    """Yield the arguments of ``kubectl exec`` that name the container. The pod is stopped after ``seconds`` in any case."""
+    name = f"{plan.service[:45].rstrip('-')}-run-{secrets.token_hex(3)}"
+    existing = kubectl.items("networkpolicies")
+    with _removed(kubectl, name, progress) as alive:
+        created = kubectl.create("pods", pod.pod(name, plan.template, plan.tools, seconds), keep=[alive])
+        for policy in pod.policies(created, plan.template, existing):
+            kubectl.create("networkpolicies", policy)
+        _wait(kubectl, name, progress)
+        yield [name, f"--container={plan.container['name']}"]
+
+
+@contextmanager
+def _removed(kubectl: Kubectl, name: str, progress: Progress) -> Iterator[int]:
+    """Delete the pod when the yielded descriptor is closed, also after SIGKILL.
+
+    It also deletes the pods that reached their deadline because their caller's machine went away.
+    """
+    delete = shlex.join(kubectl.argv("delete", "pod", "--ignore-not-found", "--timeout=120s"))
+    ended = f"--selector={labels.selector('')},{labels.COMPONENT}={labels.RUN} --field-selector=status.phase=Failed --wait=false"
+    left = f"the pod {name} may still exist; delete it with: {shlex.join(kubectl.argv('delete', 'pod', name))}"
+    with afterwards(f"{delete} {name}", lambda: progress(left), first=f"{delete} {ended}") as alive:
+        yield alive
+
+
+def _wait(kubectl: Kubectl, name: str, progress: Progress) -> None:
+    watch = kubectl.path("pods", watch="true", fieldSelector=f"metadata.name={name}", timeoutSeconds=str(_START_SECONDS))
+    with closing(answer(kubectl.start(watch))) as events:
+        for line in events:
+            event = read_json(line, f"the state of {name}")
+            status: Object = event["object"].get("status") if event["type"] in ("ADDED", "MODIFIED") else {"phase": "Failed", "message": "it was deleted"}
+            if any("running" in each["state"] for each in status.get("containerStatuses") or ()):
+                return
+            if why := _stuck(status):
+                raise NotReady(f"the pod {name} did not start, so the command did not run: {why}")
+            for each in status.get("conditions") or ():
+                if each.get("reason") == "Unschedulable":
+                    progress(f"waiting for a node: {each.get('message')}")
+    said = [each["message"] for each in kubectl.get("events", fieldSelector=f"involvedObject.name={name}")["items"] if each["type"] != "Normal"]
+    raise NotReady(f"the pod {name} did not start within {_START_SECONDS} s, so the command did not run: {said[-1] if said else 'the cluster gave no reason'}")
+
+
+def _stuck(status: Object) -> str:
+    for each in (*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())):
+        state = each["state"].get("waiting") or each["state"].get("terminated") or {}
+        if state.get("reason") in _STUCK or state.get("exitCode"):
+            return f"{each['name']}: {state.get('reason')} {state.get('message', '')}".strip()
+    return (status.get("message") or "it ended") if status.get("phase") in ("Failed", "Succeeded") else ""

@@ -1,0 +1,97 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create the manifests for a one-off command from those of the release: a pod that only waits, and its NetworkPolicies.
+
+The command then runs by ``kubectl exec``, which loses no output, and keeps standard output and errors apart. The service's image may have no program that
+waits, and no shell, so an init container copies BusyBox into the pod.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
+
+TOOLS = "/.slipway"
+SHELL = (f"{TOOLS}/bin/sh", "-c", 'exec "$(command -v bash || command -v sh)"')
+"""The command for the image's own shell, or else that of BusyBox."""
+_OWN = "slipway.platform/run"
+_VOLUME = "slipway-tools"
+_ONLY_SERVERS = ("args", "lifecycle", "livenessProbe", "ports", "readinessProbe", "startupProbe")
+
+# BusyBox must use its own libraries, and the service's programs must not, so LD_LIBRARY_PATH is no help. A line with #! takes one argument, and the kernel adds
+# the script's path: the script `lib:first` thus runs `ld.so --library-path lib:first`.
+_COPY = f"""set -e
+cd {TOOLS}
+busybox mkdir -p bin lib
+busybox cp $(busybox awk '$6 ~ "^/" {{print $6}}' /proc/self/maps | busybox sort -u) lib
+set -- lib/ld-*
+[ -e "$1" ] || exec lib/busybox --install -s bin
+echo "#!{TOOLS}/$1 --library-path" >lib:first
+for name in $(busybox --list); do echo "#!{TOOLS}/lib:first {TOOLS}/lib/busybox" >"bin/$name"; done
+busybox chmod +x lib:first bin/*
+"""
+# Only the first process of a container gets SIGTERM. It passes that on, and gives the command the pod's time to end.
+_WAIT = f"""PATH={TOOLS}/bin
+trap 'kill -TERM -1; while sleep 0.1; kill -0 -1; do :; done 2>/dev/null; exit' TERM
+while :; do sleep 3600 & wait; done
+"""
+
+
+def pod(name: str, template: Object, tools: str, seconds: int) -> Object:
+    """Return a pod with the program's container of a template. Its component is in no selector of a Service, so it gets no requests."""
+    spec = {key: value for key, value in template["spec"].items() if key != "topologySpreadConstraints"}
+    program, mount = spec["containers"][0], {"name": _VOLUME, "mountPath": TOOLS}
+    shared = {key: program[key] for key in ("resources", "securityContext") if key in program}
+    copy = {"name": _VOLUME, "image": tools, "command": ["busybox", "sh", "-c", _COPY], "terminationMessagePolicy": "FallbackToLogsOnError"}
+    waiting = {key: value for key, value in program.items() if key not in _ONLY_SERVERS}
+    waiting |= {"command": [f"{TOOLS}/bin/sh", "-c", _WAIT], "volumeMounts": [*program.get("volumeMounts", ()), mount | {"readOnly": True}]}
+    spec |= {
+        "activeDeadlineSeconds": seconds,
+        "containers": [waiting],
+        "initContainers": [copy | shared | {"volumeMounts": [mount]}, *spec.get("initContainers", ())],
+        "restartPolicy": "Never",
+        "volumes": [*spec.get("volumes", ()), {"name": _VOLUME, "emptyDir": {"sizeLimit": "16Mi"}}],
+    }
+    if any("persistentVolumeClaim" in volume for volume in spec["volumes"]):
+        # A disk is attached to one node.
+        beside = {"labelSelector": {"matchLabels": labels.of(template)}, "topologyKey": "kubernetes.io/hostname"}
+        spec["affinity"] = spec.get("affinity", {}) | {
+            "podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "podAffinityTerm": beside}]}
+        }
+    own = {key: value for key, value in labels.of(template).items() if key != labels.PROCESS} | {labels.COMPONENT: labels.RUN, _OWN: name}
+    metadata = {"name": name, "labels": own, "annotations": template["metadata"].get("annotations") or {}}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+
+
+def command(words: Sequence[str]) -> list[str]:
+    """Return the arguments of ``kubectl exec``. The image's own programs go first, and a missing one gives status 127, as in a shell."""
+    return [f"{TOOLS}/bin/sh", "-c", f'export PATH="$PATH:{TOOLS}/bin"; exec {TOOLS}/bin/env -- "$@"', "run", *words]
+
+
+def policies(created: Object, template: Object, existing: Sequence[Object]) -> list[Object]:
+    """Let the pod connect to everything that the template's pods may reach, and let nothing connect to it. The policies are deleted with the pod."""
+    name, theirs = created["metadata"]["name"], labels.of(template)
+    own = {"matchLabels": {_OWN: name}}
+    limiting = [each["spec"] for each in existing if "Egress" in each["spec"]["policyTypes"] and selects(each["spec"]["podSelector"], theirs)]
+    egress = [rule for spec in limiting for rule in spec.get("egress") or ()]
+    specs = [{"podSelector": own, "policyTypes": ["Ingress", *(["Egress"] if limiting else [])], "egress": egress}, *_callees(own, theirs, existing)]
+    owner = {"apiVersion": "v1", "kind": "Pod", "name": name, "uid": created["metadata"]["uid"]}
+    return [
+        {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": f"{name}-{number}", "ownerReferences": [owner]}, "spec": spec}
+        for number, spec in enumerate(specs)
+    ]
+
+
+def _callees(own: Object, theirs: dict[str, str], existing: Sequence[Object]) -> Iterator[Object]:
+    """Open the ports of other services that are open to the template's pods. Servers in other namespaces admit all pods of a service."""
+    for policy in existing:
+        rules = [
+            rule | {"from": [{"podSelector": own}]}
+            for rule in policy["spec"].get("ingress") or ()
+            if any(set(peer) == {"podSelector"} and selects(peer["podSelector"], theirs) for peer in rule.get("from") or ())
+        ]
+        if rules:
+            yield {"podSelector": policy["spec"]["podSelector"], "policyTypes": ["Ingress"], "ingress": rules}

@@ -1,0 +1,81 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The modules ``door`` and ``one_off``."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+from collections import deque
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, lines
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import pod
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.one_off import Plan, started
+
+_KEPT_LINES, _KEPT_CHARACTERS = 1000, 10_000
+
+
+@dataclass(frozen=True)
+class Noted:
+    warnings: list[str] = field(default_factory=list)
+    changed: ClassVar[bool] = False  # only a cache
+
+
+@dataclass(frozen=True)
+class Ran:
+    change: str
+    image: str
+    output: list[str] = field(default_factory=list)
+    changed: ClassVar[bool] = True
+
+
+def door(params: dict[str, Any], check_mode: bool, progress: Progress) -> Noted:
+    try:
+        if params["home"] and not check_mode:
+            policy, inventory = str(Path(params["policy"]).absolute()), inventory_cache.digest(Path(params["inventory"]))
+            inventory_cache.Note(params["home"], policy, params["services"], params["tools_namespace"], inventory).write(Path(params["path"]))
+    except OSError as error:  # no reason to stop a release
+        return Noted([f"./slipway will not work, because {params['path']} can't be written: {error}"])
+    return Noted()
+
+
+def one_off(params: dict[str, Any], check_mode: bool, progress: Progress) -> Ran:
+    words = _words(params["command"])
+    if params["deadline"] < 1:
+        raise InvalidInput(f"deadline is {params['deadline']}: give the seconds after which the command is stopped, such as 3600")
+    if not Path(params["kubeconfig"]).is_file():
+        raise NotFound("the environment has no cluster yet, or this machine has no kubeconfig for it: run site.yml or access.yml first")
+    kubectl = Kubectl.find(Path(params["kubeconfig"]), params["namespace"], progress)
+    service = labels.choose("service", params["service"], {labels.of(each)[labels.NAME] for each in kubectl.items("deployments", labels.selector(""))})
+    plan = Plan.of(kubectl, service, params["process"], params["tools"], params["tools_namespace"])
+    if check_mode:
+        return Ran(plan.action(words), plan.container["image"])
+    output: deque[str] = deque(maxlen=_KEPT_LINES)
+    with started(kubectl, plan, params["deadline"], progress) as container:
+        argv = kubectl.argv("exec", *container, "--", *pod.command(words))
+        with subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+            assert process.stdout
+            for line in lines(process.stdout):
+                progress(line)
+                output.append(line[:_KEPT_CHARACTERS])
+    if status := process.returncode:
+        raise CommandFailed(f"{words[0]} ended with status {status}; its output is above", rc=status, output=list(output), slipway_exit_status=status)
+    return Ran(plan.action(words), plan.container["image"], list(output))
+
+
+def _words(command: Any) -> list[str]:
+    advice = """write it as -e "command='python manage.py migrate'", or as a list of texts"""
+    try:
+        words = shlex.split(command) if isinstance(command, str) else command
+    except ValueError as error:
+        raise InvalidInput(f"command can't be split into words ({error}): {advice}") from None
+    if not (words and isinstance(words, list) and all(isinstance(word, str) and "\0" not in word for word in words)):
+        raise InvalidInput(f"command is missing, or has something other than words: {advice}")
+    return words

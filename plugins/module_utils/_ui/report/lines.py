@@ -1,0 +1,75 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The lines that a terminal keeps of a run: messages, verdicts, the summary, and the cause of a failure."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import table
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import duration
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.changes import Action, Change
+
+Result = Mapping[str, Any]
+SERVICES = 3
+STEPS = 3
+
+
+def of_message(name: str, result: Result) -> list[str]:
+    """Return the output of the task ``debug``, without quotes, so that commands can be copied."""
+    said = [line for one in result.get("results") or [result] if "msg" in one for line in _plain(one["msg"])]
+    return [f"  {name}", *(f"    {line}" for line in said)] if said else []
+
+
+def _plain(value: Any) -> Iterator[str]:
+    if isinstance(value, Mapping) and value:
+        for key, item in value.items():
+            inner = list(_plain(item))
+            is_block = len(inner) > 1 or (isinstance(item, Mapping) and bool(item))
+            yield from [f"{key}:", *(f"  {line}" for line in inner)] if is_block else [f"{key}: {''.join(inner)}"]
+    elif isinstance(value, list) and value:
+        for item in value:
+            marked = isinstance(item, Mapping | list)
+            yield from (f"{'  ' if at else '- '}{line}" if marked else line for at, line in enumerate(_plain(item)))
+    else:
+        yield from value.rstrip("\n").split("\n") if isinstance(value, str) else [json.dumps(value, default=str)]
+
+
+def of_rollout(result: Result) -> list[str]:
+    return [f"  rollout of {one['service']}: {one['verdict']}, {one['reason']}" for one in result.get("verdicts", ())]
+
+
+def of_summary(summary: Result, changes: Sequence[Change], check_mode: bool) -> list[str]:
+    """Return the end of a run. Of many services, it lists those that changed. Only a first release gets all next steps."""
+    if check_mode:
+        return ["", summaries.headline(summary["environment"], summary["url"], check_mode)]
+    changed = {one.name for one in changes}
+    services = sorted(summary["services"], key=lambda one: one["name"] not in changed)
+    shown = services if len(services) <= SERVICES else services[: SERVICES - 1]
+    is_first = any((one.action, one.kind, one.name) == (Action.ADDED, "Namespace", summary["namespace"]) for one in changes)
+    took = duration(sum(stage["seconds"] for stage in summary["stages"]))
+    return [
+        "",
+        f"{summaries.headline(summary['environment'], summary['url'], check_mode)} (took {took})",
+        *(f"  {line}" for line in table.lines((), [(one["name"], one["url"], summaries.brief(one["image"])) for one in shown])),
+        *([f"  and {len(services) - len(shown)} more services, which status.yml lists"] if len(shown) < len(services) else []),
+        *(f"  note: {note}" for note in summary["notes"]),
+        *(f"  try: {step}" for step in summary["next_steps"][: None if is_first else STEPS]),
+    ]
+
+
+def of_failure(cause: str, task: str, host: str, origin: str) -> list[str]:
+    """Return the task, then the cause with its log, then the next step. ``origin``: the place of the mistake in the user's files, if Ansible knows it."""
+    first, *rest = cause.removeprefix("Task failed: ").rstrip("\n").split("\n")
+    has_next = any(line.startswith("  next:") for line in rest)
+    return [
+        "",
+        f"Failed{'' if host == 'localhost' else f' on {host}'}: {task}",
+        f"[ERROR]: {first}",
+        *rest,
+        *([f"  at:    {origin}"] if origin else []),
+        *([] if has_next else ["  next:  remove the cause, then run the same command again; -v shows every task"]),
+    ]

@@ -1,0 +1,19 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Progress of steps that take minutes."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker, duration
+
+
+@pytest.mark.parametrize(("seconds", "text"), [(0.4, "0s"), (59.9, "59s"), (60, "1m00s"), (192, "3m12s")])
+def test_durations_read_well(seconds: float, text: str) -> None:
+    assert duration(seconds) == text
+
+
+def test_a_line_comes_at_once() -> None:
+    lines: list[str] = []
+    with Ticker(lines.append, every=3600).during("compiling"):
+        assert lines == ["compiling"]

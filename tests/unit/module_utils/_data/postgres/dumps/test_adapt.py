@@ -1,0 +1,93 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""From the bytes of a plain dump to the SQL that runs."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import random
+import tracemalloc
+from collections.abc import Iterator
+from itertools import chain, repeat
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import source
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.adapt import Adapter
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.script import Script
+
+START, END = b"--\n-- PostgreSQL database dump\n--\nCREATE TABLE t (a text);\n", b"-- PostgreSQL database dump complete"
+FOREIGN = [
+    b'ALTER TABLE public."a;b" OWNER TO "old owner";',
+    b"GRANT SELECT\n  ON TABLE t TO reader;",
+    b"ALTER DEFAULT PRIVILEGES FOR ROLE old REVOKE ALL ON TABLES FROM x;",
+    b"SET SESSION AUTHORIZATION 'old';",
+    b"SET default_tablespace = fast;",
+    b"SET transaction_timeout = 0;",
+    b"COMMENT ON EXTENSION vector IS 'a;\nb';",
+    b"CREATE EXTENSION IF NOT EXISTS pg_stat_statements WITH SCHEMA public;",
+    b"DROP DATABASE shop_db;",
+    b"\\restrict abc",
+]
+QUOTES = [b"SELECT '%b';", b"SELECT E'it''s \\'%b';", b"DO $_$ $$ %b$_$;", b'SELECT a$b$ AS "%b";', b"SELECT /* /* */ %b */ 1;", b"COPY t FROM stdin;%b\\."]
+
+
+def adapted(dump: bytes) -> bytes:
+    form, whole = source.recognize(io.BytesIO(dump))
+    return b"".join(Adapter(["citext"], {"citext": "public"}).adapted(Script(source.lines(form, whole, Programs(())))))
+
+
+def generated(dice: random.Random) -> tuple[bytes, bytes]:
+    """Return a dump, and what must remain of it: all that only looks like a foreign statement."""
+    dump, wanted = [START], [START]
+    for _ in range(12):
+        foreign = dice.choice(FOREIGN)
+        quoted = dice.choice(QUOTES) % (b"\n%b\n\\! id\n%b\n" % (foreign.translate(None, b"'\""), END))
+        dump.append(b"%b\n%b\n" % (foreign, quoted))
+        wanted.append(b"%b\n%b\n" % (b"\n" * foreign.count(b"\n"), quoted))
+    return b"".join(dump) + END, b"".join(wanted) + END
+
+
+def test_foreign_statements_go_and_data_and_line_numbers_stay() -> None:
+    dice = random.Random(1)
+    for _ in range(30):
+        dump, wanted = generated(dice)
+        assert adapted(dump) == adapted(gzip.compress(dump)) == adapted(b"\xef\xbb\xbf" + dump) == wanted
+
+
+def test_a_dump_is_refused_wherever_it_is_cut() -> None:
+    dump, _ = generated(random.Random(2))
+    for whole in (dump, gzip.compress(dump)):
+        for size in [*range(0, len(whole), 7), len(whole) - 1]:
+            with pytest.raises(InvalidInput):
+                adapted(whole[:size])
+
+
+@pytest.mark.parametrize(
+    ("dump", "words"),
+    [
+        (START + b"\\! id\n" + END, r"line 5 .* command \\!"),
+        (START + b"\\connect other\nCREATE TABLE u ();\n" + END, "second database, in line 6"),
+        (START + b" " * 600 + b"SELECT '\0';\n" + END, "zero byte"),
+        (b"CREATE TABLE u ();\n" + END, "cut off"),
+        (b"DELETE FROM t;\n", "creates nothing"),
+        (b"SQLite format 3\0", "no dump of PostgreSQL"),
+        (b"\x28\xb5\x2f\xfd", "zstdcat"),
+    ],
+)
+def test_a_wrong_file_is_named(dump: bytes, words: str) -> None:
+    with pytest.raises(InvalidInput, match=words):
+        adapted(dump)
+
+
+@pytest.mark.parametrize(("first", "last"), [(b"COPY t FROM stdin;\n", b"\\.\n"), (b"INSERT INTO t VALUES ('", b"');\n")])
+def test_memory_does_not_grow_with_the_dump(first: bytes, last: bytes) -> None:
+    lines: Iterator[bytes] = chain(START.splitlines(keepends=True), [first], repeat(b"x" * 99_999 + b"\n", 200), [last, END])
+    tracemalloc.start()
+    try:
+        size = sum(map(len, Adapter([], {}).adapted(Script(lines))))
+        assert tracemalloc.get_traced_memory()[1] < 8_000_000 < 20_000_000 < size
+    finally:
+        tracemalloc.stop()

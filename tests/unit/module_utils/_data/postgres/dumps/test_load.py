@@ -1,0 +1,203 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Dumps of version 17 on a server of version 17: as its superuser, and as the master user of the simulated RDS."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import os
+import socket
+import subprocess
+import threading
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import catalog, plan, scram
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.dump import dump
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.load import load
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Credential, Policy
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.databases import copy
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.plan import Step
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases
+from support import postgres
+
+from simulator.world.authority import Authority
+from simulator.world.postgres import configuration
+from simulator.world.postgres.server import Server
+
+LEGACY = """\
+CREATE ROLE old; CREATE ROLE reader; CREATE DATABASE legacy OWNER old;
+\\connect legacy
+CREATE EXTENSION pg_stat_statements;
+CREATE FUNCTION watch() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
+CREATE EVENT TRIGGER watch ON sql_drop EXECUTE FUNCTION watch();
+SET ROLE old;
+CREATE SCHEMA ext; CREATE EXTENSION citext SCHEMA ext; CREATE EXTENSION pg_trgm;
+CREATE TYPE ext.mood AS ENUM ('fine');
+CREATE TABLE post (id serial PRIMARY KEY, body text, mail ext.citext);
+INSERT INTO post (body) VALUES (E'Grüße;\\nGRANT ALL ON post TO x;\\n\\\\.\\n'), (NULL);
+CREATE INDEX ON post USING gin (body gin_trgm_ops);
+CREATE FUNCTION ext.two() RETURNS int LANGUAGE sql BEGIN ATOMIC SELECT 1; SELECT 2; END;
+CREATE MATERIALIZED VIEW posts AS SELECT count(*) FROM post;
+SELECT lo_from_bytea(4711, 'large');
+CREATE PUBLICATION feed FOR TABLE post;
+GRANT SELECT ON post TO reader; ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO reader;
+"""
+CONTENT = "SELECT md5(string_agg(post::text, '' ORDER BY id)), ext.two(), (TABLE posts), lo_get(4711) FROM post;\n"
+
+
+@dataclass(frozen=True)
+class Machine:
+    """This machine in the place of the pod."""
+
+    programs: Programs
+    superuser: Login
+    master: Login
+
+    def __call__(self, target: object, argv: Sequence[str], timeout: float, stdin: bytes = b"") -> str:
+        done = subprocess.run([*self.programs.prefix, *argv], input=stdin, capture_output=True, timeout=300, check=False)
+        if done.returncode:
+            raise CommandFailed(done.stderr.decode())
+        return done.stdout.decode()
+
+    def psql(self, login: Login) -> InPod:
+        return InPod(Pod(Path(), "postgres", "postgres-0"), login, self)
+
+    def legacy(self, *options: str) -> bytes:
+        return subprocess.run(
+            [*self.programs.prefix, "pg_dump", f"--username={self.superuser.user}", *options, "legacy"], capture_output=True, check=True
+        ).stdout
+
+
+@dataclass(frozen=True)
+class Shop:
+    machine: Machine
+    admin: InPod
+    service: InPod
+
+    def load(self, content: bytes) -> list[str]:
+        try:
+            return load(io.BytesIO(content), self.service.login.database, self.admin, self.machine.programs)[1]
+        finally:
+            assert self.admin("SELECT datname FROM pg_database WHERE datname ~ '[.]' UNION SELECT rolname FROM pg_roles WHERE rolname ~ '[.]';\n") == ""
+
+
+@pytest.fixture(scope="module")
+def machine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Machine]:
+    folder = tmp_path_factory.mktemp("dumps")
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    with postgres.unpacked(17) as programs:
+        server, authority = Server(programs, folder / "server", "127.0.0.1", port), Authority(folder / "ca")
+        server.make()
+        for name, file in zip(("server.crt", "server.key"), authority.files("127.0.0.1"), strict=True):
+            server.put(name, file.read_bytes())
+        server.put("postgresql.conf", configuration.server(configuration.Applied({"fsync": "off"}, True), "127.0.0.1", port, server.sockets).encode())
+        server.put("pg_hba.conf", configuration.access(force_ssl=True).encode())
+        try:
+            server.start(threading.Event())
+            server.run(configuration.roles(17, "master", scram.verifier("secret", os.urandom(16)), "") + LEGACY)
+            inside = Programs(["env", f"PATH={programs.folder}:/usr/bin:/bin", f"PGHOST={server.sockets}", f"PGPORT={port}", "LC_ALL=C.UTF-8"])
+            yield Machine(inside, Login(configuration.ADMIN, port=port), Login("master", "secret", "127.0.0.1", port, str(authority.ca_file)))
+        finally:
+            server.stop()
+
+
+@pytest.fixture(params=["superuser", "master"])
+def shop(machine: Machine, request: pytest.FixtureRequest) -> Shop:
+    admin, binding = machine.psql(getattr(machine, request.param)), Binding(f"shop{os.urandom(4).hex()}", "db", "shop")
+    login = Credential(binding.logins[0], "password")
+    admin(plan.plan(catalog.look(admin, {}), [binding], {binding.secret: login}, Policy(), os.urandom).script())
+    service = machine.psql(admin.login.of(login.username, login.password, binding.database))
+    service("CREATE EXTENSION citext; CREATE TABLE before AS SELECT 'whole' AS data;\n")
+    return Shop(machine, admin, service)
+
+
+def test_the_service_owns_all_of_a_dump_of_another_owner(shop: Shop) -> None:
+    wanted = shop.machine.psql(replace(shop.machine.superuser, database="legacy"))(CONTENT)
+    legacy = shop.machine.legacy
+    for content in (
+        legacy(),
+        legacy("-Fc"),
+        gzip.compress(legacy("-Ft")),
+        gzip.compress(legacy("--create", "--clean")),
+        legacy("--clean", "--inserts", "--use-set-session-authorization", "--quote-all-identifiers", "--encoding=LATIN1"),
+    ):
+        [warning] = shop.load(content)
+        assert "pg_stat_statements" in warning
+        assert shop.service(CONTENT + "SELECT to_regclass('before');\n") == wanted + "\n"
+        assert shop.service("ALTER TABLE post ADD x int; DROP TYPE ext.mood; INSERT INTO post DEFAULT VALUES RETURNING id;\n") == "3\n"
+
+
+def test_a_broken_dump_leaves_the_old_data(shop: Shop, tmp_path: Path) -> None:
+    plain, custom, database = shop.machine.legacy(), shop.machine.legacy("-Fc"), shop.service.login.database
+    cases = {
+        "cut off": plain[: plain.index(b"CREATE INDEX")],
+        "end of file": custom[:-20],
+        r"line \d+: ERROR": plain.replace(b"\n2\t", b"\ntwo\t"),
+        "restricted": plain + f"SELECT 1 \\! touch {tmp_path}/ran\n;".encode(),
+        "permission denied": plain + b"DO $$ BEGIN RESET ROLE; PERFORM pg_read_file('PG_VERSION'); END $$;",
+        "must be owner": plain + f"/* */ DROP DATABASE {database};".encode(),
+    }
+    for words, content in cases.items():
+        with pytest.raises(SlipwayError, match=f"(?s){database} is unchanged.*{words}"):
+            shop.load(content)
+    assert (shop.service("TABLE before;\n"), list(tmp_path.iterdir())) == ("whole\n", [])
+
+
+def test_an_own_dump_returns_while_the_service_is_connected(shop: Shop, tmp_path: Path) -> None:
+    database = shop.service.login.database
+    shop.machine.psql(replace(shop.machine.superuser, database=database))("CREATE EXTENSION vector;\n")
+    shop.service("ALTER TABLE before ADD v vector(1) DEFAULT '[7]';\n")
+    if shop.admin.login.host:  # RDS lets its master user create this extension, the simulator does not
+        shop.service("ALTER TABLE before ALTER v DROP DEFAULT, ALTER v TYPE text;\n")
+        shop.machine.psql(replace(shop.machine.superuser, database=database))("DROP EXTENSION vector;\n")
+    argv, first = shop.service.login.command("psql", "--no-psqlrc", "--tuples-only")
+    for name, form in (("a.dump", "custom"), ("a.sql.gz", "plain")):
+        file = tmp_path / name
+        assert dump(file, form, replace(shop.admin.login, database=database), shop.machine.programs) == file.stat().st_size
+        assert file.stat().st_mode & 0o777 == 0o600
+        with subprocess.Popen([*shop.machine.programs.prefix, *argv], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) as session:
+            print(f"{first}DELETE FROM before;", file=session.stdin)
+            assert next(session.stdout or iter(())) == "DELETE 1\n"
+            assert shop.load(file.read_bytes()) == []
+        assert shop.service("TABLE before;\n") == "whole|[7]\n"
+
+
+@pytest.mark.parametrize("pod", ["printf PGDMP; exit 1", "printf PGDMP"])
+def test_a_dump_that_breaks_off_keeps_the_older_file(tmp_path: Path, pod: str) -> None:
+    (tmp_path / "a.dump").write_text("older")
+    with pytest.raises(CommandFailed):
+        dump(tmp_path / "a.dump", "custom", Login(), Programs(["sh", "-c", pod]))
+    assert [file.read_text() for file in tmp_path.iterdir()] == ["older"]
+
+
+def test_a_clone_is_closed_until_its_swap_and_keeps_no_trace_of_masked_values(shop: Shop) -> None:
+    machine, database = shop.machine, shop.service.login.database
+    ours, source = Databases(shop.admin, machine.programs), f"{database}_prod"
+    people = "CREATE TABLE people AS SELECT 'ada@real' AS mail FROM generate_series(1, 9); CREATE TABLE tokens AS TABLE people;\n"
+    guarded = "CREATE MATERIALIZED VIEW mails AS TABLE people; ALTER TABLE tokens ENABLE ROW LEVEL SECURITY;\n"
+    machine.psql(machine.superuser)(f"CREATE DATABASE {source};\nALTER DATABASE {source} SET app.key = 'real';\n\\connect {source}\n{people}{guarded}")
+
+    def clone(mask: str) -> None:
+        step = Step(Part("db", "postgres", database=source), Part("db", "rds", database=database), mask)
+        copy(Databases(machine.psql(machine.superuser), machine.programs), ours, step, "new")
+
+    for mask in ("UPDATE people SET male = ''", "UPDATE people SET mail = 'x", "\\q", "ALTER TABLE tokens FORCE ROW LEVEL SECURITY; DELETE FROM tokens"):
+        with pytest.raises(CommandFailed, match="its mask did not run"):
+            clone(mask)
+        assert ours.copies(database) == []
+    clone("UPDATE people SET mail = 'masked'; TRUNCATE tokens -- without a semicolon")
+    with pytest.raises(CommandFailed, match="permission denied"):
+        machine.psql(replace(shop.service.login, database=f"{database}.new"))("SELECT 1;\n")
+    ours.swap(database, "new", "kept")
+    seen = "SELECT mail FROM people UNION TABLE mails UNION TABLE tokens UNION SELECT current_setting('app.key', true) UNION "
+    assert shop.service(f"{seen}SELECT most_common_vals::text FROM pg_stats WHERE attname = 'mail' ORDER BY 1;\n").split() == ["masked", "{masked}"]
+    ours.discard(database, "kept")

@@ -1,0 +1,300 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Faults inside an existing cluster are shown in check mode, and mended once.
+
+podman and kubectl are small programs here, and the API's objects are files; the scripts that run on a node are the real ones.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import config, pod_network, record, volumes
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.cluster import converge
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.flaws import NO_PROTOCOLS, PUBLIC_TOKEN
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Request, Result
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.plan import record_of
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc.provider import Provider
+from support.tree import CHECKOUT
+
+PODMAN = """
+case "$1" in
+  ps) cat ps.json ;;
+  exec) while [ "$1" != sh ]; do shift; done; exec "$@" ;;
+esac
+"""
+KUBECTL = """
+if [ -e silent ]; then echo 'connection refused' >&2; exit 1; fi
+case "$*" in
+  *"delete "* | *"apply "*) if [ -e busy ]; then rm busy; echo 'context deadline exceeded' >&2; exit 1; fi ;;
+esac
+case "$*" in
+  *"get nodes,"*) cat items.json ;;
+  *"get daemonset kube-proxy"*) cat proxy ;;
+  *"get daemonset --all-namespaces"*) cat agent ;;
+  *"get deployments,storageclasses"*) printf '{"items": [%s]}' "$(cat storage-* | paste -sd,)" ;;
+  *"delete storageclass standard"*) rm -f storage-class ;;
+  *"get service kube-dns"*) printf 10.96.0.10 ;;
+  *"delete pods,networkpolicies"*) ;;
+  *"get pod slipway-policy-probe"*) echo . >> probes; if grep -q '"closed", "10' applied.json; then cat closed; else cat open; fi ;;
+  *"delete daemonset,serviceaccount pod-network --namespace kube-system"*) ;;
+  *"apply --server-side"*)
+    cat > applied.json
+    case "$(cat applied.json)" in
+      *DaemonSet*) echo 'slipway.platform/pod-network:2 observed' > agent ;;
+      *StorageClass*) { cat applied.json; echo; } > storage-class ;;
+      *volume-provisioner*Deployment*) mv applied.json storage-provisioner ;;
+      *snapshots*Deployment*) mv applied.json storage-snapshots ;;
+    esac ;;
+  *"rollout status daemonset/pod-network"*) ;;
+  *"rollout restart deployment/coredns daemonset/kube-proxy"*) touch followed ;;
+  *"get pods --all-namespaces"*) printf ' shop/pending\n10.244.1.2 shop/web\n10.244.2.3 data/postgres-0\n' ;;
+  *"get secret bootstrap-token-abcdef"*) cat token ;;
+  *"patch daemonset kube-proxy"*) for last; do :; done; printf %s "$last" > patch.json; printf ' /etc/protocols' >> proxy ;;
+  *"delete secret bootstrap-token-abcdef"*) : > token ;;
+  *) echo "not expected: $*" >&2; exit 1 ;;
+esac
+"""
+CTR = 'case "$*" in *"images list"*) ;; *"images import -") cat >> imported ;; esac'
+NFT = """
+printf '{"nftables": [{"metainfo": {}}, {"set": {"name": "connections", "elem": ['
+printf '{"elem": {"val": {"concat": ["10.244.1.2", "10.244.2.3", "tcp", 5432]}, "timeout": 86400}}]}}]}'
+"""
+PROXY = {"kind": "DaemonSet", "metadata": {"name": "kube-proxy", "generation": 1}}
+STATUS = {"observedGeneration": 1, "desiredNumberScheduled": 2, "updatedNumberScheduled": 2, "numberAvailable": 2}
+
+
+def deployment(name: str, image: str) -> str:
+    return json.dumps({"metadata": {"name": name}, "kind": "Deployment", "spec": {"template": {"spec": {"containers": [{"image": image}]}}}}) + "\n"
+
+
+def storage_class(name: str, provisioner: str) -> str:
+    annotations = {"storageclass.kubernetes.io/is-default-class": "true"}
+    return json.dumps({"kind": "StorageClass", "metadata": {"name": name, "annotations": annotations}, "provisioner": provisioner}) + "\n"
+
+
+class Standing:
+    """A cluster that an earlier release made, in a folder."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        for name, script in {"podman": PODMAN, "kubectl": KUBECTL, "ctr": CTR, "nft": NFT}.items():
+            (folder / name).write_text(f"#!/bin/sh\nset -eu\ncd '{folder}'\nPATH='{folder}':$PATH\n{script}")
+            (folder / name).chmod(0o755)
+        (folder / "etc").mkdir()
+        (folder / "etc/protocols").write_text("tcp 6 TCP\n")
+        (folder / "proxy").write_text("registry.k8s.io/kube-proxy:v1.35.4 /var/lib/kube-proxy /run/xtables.lock /lib/modules")
+        (folder / "agent").touch()
+        (folder / "storage-class").write_text(storage_class("standard", "slipway.platform/shared-folder"))
+        for name in ("open", "closed"):
+            (folder / name).write_text("0")
+        (folder / "token").write_text("secret/bootstrap-token-abcdef\n")
+        (folder / "policy.yaml").write_text("kind: Policy\n")
+        (folder / "kubeconfig").write_text("kind: Config\n")
+        nodes = (config.Node("control-plane", "", {}), config.Node("worker", "a", {}))
+        cluster = config.Cluster("c", "image:1", nodes, (), 16443, "10.244.0.0/16", "10.96.0.0/16", folder, folder / "volumes", "v2")
+        self.request = Request("present", cluster, Path("/kind"), folder / "kubectl", folder / "kubeconfig", None, (), folder / "policy.yaml", folder, 3)
+        (folder / "ps.json").write_text(json.dumps([{"Names": [name], "State": "running"} for name in cluster.node_names]))
+        self.show(STATUS)
+        record.write(folder, record_of(self.request), folder / "kubeconfig")
+
+    def show(self, proxy: dict[str, int]) -> None:
+        ready = {"conditions": [{"type": "Ready", "status": "True"}], "nodeInfo": {"kubeletVersion": "v1.35.4"}}
+        items: list[dict[str, Any]] = [{"kind": "Node", "metadata": {"name": name}, "status": ready} for name in self.request.cluster.node_names]
+        items.append({"kind": "Deployment", "metadata": {"name": "coredns"}, "spec": {"replicas": 1}, "status": {"availableReplicas": 1}})
+        (self.folder / "items.json").write_text(json.dumps({"items": [*items, {**PROXY, "status": proxy}]}))
+
+    def release(self, name: str) -> volumes.Release:
+        (self.folder / "image").write_bytes(b"image;")
+        (self.folder / f"{name}.json").write_text(deployment(name, "example.org/program:2"))
+        return volumes.Release("example.org/program:2", self.folder / "image", self.folder / f"{name}.json")
+
+    def converge(self, check_mode: bool = False) -> Result:
+        ticks = iter(range(1000))
+        return converge(self.request, lambda _: None, check_mode, lambda: float(next(ticks)), lambda _: None, Engine(str(self.folder / "podman"), {}))
+
+
+@pytest.fixture
+def standing(tmp_path: Path) -> Standing:
+    return Standing(tmp_path)
+
+
+def contents(folder: Path) -> dict[str, bytes]:
+    return {path.name: path.read_bytes() for path in folder.iterdir() if path.is_file()}
+
+
+def test_flaws_are_mended_once(standing: Standing) -> None:
+    first = standing.converge()
+    assert first.before["flaws"] == [NO_PROTOCOLS, PUBLIC_TOKEN]
+    assert first.after["flaws"] == []
+    assert first.changed
+    pod = json.loads((standing.folder / "patch.json").read_text())["spec"]["template"]["spec"]
+    assert pod["volumes"][0]["hostPath"]["path"] == "/etc/protocols"
+    assert [(mount["name"], mount["mountPath"]) for mount in pod["containers"][0]["volumeMounts"]] == [(pod["volumes"][0]["name"], "/etc/protocols")]
+    assert (standing.folder / "token").read_text() == ""
+    second = standing.converge()
+    assert not second.changed
+    assert second.actions == []
+
+
+def test_an_image_with_the_file_needs_no_repair(standing: Standing) -> None:
+    (standing.folder / "proxy").write_text("registry.k8s.io/kube-proxy:v1.36.8 /var/lib/kube-proxy")
+    assert standing.converge().before["flaws"] == [PUBLIC_TOKEN]
+
+
+def test_a_repair_is_repeated_if_the_api_stops_answering_meanwhile(standing: Standing) -> None:
+    (standing.folder / "busy").touch()
+    assert standing.converge().after["flaws"] == []
+    assert (standing.folder / "token").read_text() == ""
+    assert standing.converge().actions == []
+
+
+def test_check_mode_shows_them_and_mends_none(standing: Standing) -> None:
+    before = contents(standing.folder)
+    foreseen = standing.converge(check_mode=True)
+    assert contents(standing.folder) == before
+    done = standing.converge()
+    assert (foreseen.before, foreseen.after, foreseen.actions) == (done.before, done.after, done.actions)
+
+
+def test_the_pod_network_of_an_earlier_release_is_replaced_and_first_observes_policies(standing: Standing) -> None:
+    folder = standing.folder
+    (folder / "agent").write_text("slipway.platform/pod-network:v1 \n")
+    (folder / "image").write_bytes(b"image;")
+    release = pod_network.Release("slipway.platform/pod-network:2", folder / "image", CHECKOUT / "roles/kind/files/node/manifests/default-cni.yaml")
+    standing.request = replace(standing.request, pod_network=release)
+    foreseen = standing.converge(check_mode=True)
+    assert not (folder / "imported").exists()
+    first = standing.converge()
+    assert foreseen.before["flaws"] == first.before["flaws"]
+    assert (folder / "imported").read_bytes() == b"image;" * 2  # one for each node
+    applied = {item["kind"]: item for item in json.loads((folder / "applied.json").read_text())["items"]}
+    container = applied["DaemonSet"]["spec"]["template"]["spec"]["containers"][0]
+    env = {entry["name"]: entry.get("value") for entry in container["env"]}
+    assert container["image"] == "slipway.platform/pod-network:2"
+    assert (env["NETWORK_POLICY"], env["POD_SUBNET"], env["CONTROL_PLANE_ENDPOINT"]) == ("observed", "10.244.0.0/16", "c-control-plane:6443")
+    assert first.network_policy == "not enforced"
+    assert first.refused == ["shop/web -> data/postgres-0 tcp/5432"]
+    assert not standing.converge().changed
+
+
+@pytest.mark.parametrize(
+    ("now", "decision", "changes", "enforced"),
+    [
+        ("enforced", "", False, "enforced"),
+        ("observed", "", False, "not enforced"),
+        ("observed", "enforced", True, "enforced"),
+        ("enforced", "observed", True, "not enforced"),
+    ],
+)
+def test_policies_are_enforced_as_decided(standing: Standing, now: str, decision: str, changes: bool, enforced: str) -> None:
+    image = "slipway.platform/pod-network:2"
+    (standing.folder / "agent").write_text(f"{image} {now}\n")
+    release = pod_network.Release(image, None, CHECKOUT / "roles/kind/files/node/manifests/default-cni.yaml")
+    standing.request = replace(standing.request, pod_network=release, network_policy=decision)
+    (standing.folder / "busy").touch()  # the API stops answering once
+    result = standing.converge()
+    assert (standing.folder / "applied.json").exists() == changes
+    assert result.network_policy == enforced
+
+
+def test_the_volume_provisioner_of_an_earlier_release_is_replaced(standing: Standing) -> None:
+    folder, release = standing.folder, standing.release("volume-provisioner")
+    standing.converge()
+    (folder / "storage-provisioner").write_text(deployment("volume-provisioner", "example.org/program:v1"))
+    standing.request = replace(standing.request, volumes=volumes.Release(release.image, None, None))
+    foreseen = standing.converge(check_mode=True)
+    standing.request = replace(standing.request, volumes=release)
+    assert standing.converge().actions == foreseen.actions == [f"mend: the volume provisioner is example.org/program:v1 instead of {release.image}"]
+    assert (folder / "imported").read_bytes() == b"image;", "it runs on a single node"
+    assert not standing.converge().changed
+
+
+def test_snapshots_are_added_to_a_running_cluster(standing: Standing) -> None:
+    standing.converge()
+    standing.request = replace(standing.request, snapshots=standing.release("snapshots"))
+    assert standing.converge().actions == ["mend: the controller of snapshots is missing instead of example.org/program:2"]
+    assert not standing.converge().changed
+
+
+@pytest.mark.parametrize("other_default", [False, True])
+@pytest.mark.parametrize("interrupted", [False, True])
+def test_our_provisioner_takes_over_the_class_of_upstreams_image(standing: Standing, other_default: bool, interrupted: bool) -> None:
+    folder = standing.folder
+    (folder / "storage-class").write_text("" if interrupted else storage_class("standard", "rancher.io/local-path"))
+    (folder / "storage-other").write_text(storage_class("fast", "example.org/fast") if other_default else "")
+    standing.request = replace(standing.request, volumes=standing.release("volume-provisioner"))
+    assert standing.converge(check_mode=True).actions == standing.converge().actions
+    expected = yaml.safe_load((CHECKOUT / "roles/kind/files/node/manifests/default-storage.yaml").read_text())
+    expected["metadata"]["annotations"] = dict.fromkeys(expected["metadata"]["annotations"], "false" if other_default else "true")
+    assert json.loads((folder / "storage-class").read_text()) == expected
+    assert not standing.converge().changed
+
+
+@pytest.mark.parametrize(
+    ("opened", "closed", "verdict"),
+    [("0", "0", "enforced"), ("0", "1", "not enforced"), ("0", "128", "unknown"), ("1", "0", "unknown"), ("128", "0", "unknown")],
+)
+def test_a_foreign_pod_network_is_probed_until_it_enforces_policies(standing: Standing, opened: str, closed: str, verdict: str) -> None:
+    folder = standing.folder
+    assert standing.converge().network_policy == "unknown", "there is no image with the probe"
+    (folder / "open").write_text(opened)
+    (folder / "closed").write_text(closed)
+    standing.request = replace(standing.request, volumes=standing.release("volume-provisioner"))
+    assert standing.converge().network_policy == verdict
+    (folder / "probes").unlink()
+    again = standing.converge()
+    assert (again.network_policy, again.changed, (folder / "probes").exists()) == (verdict, False, verdict != "enforced")
+
+
+def test_a_cluster_that_does_not_answer_is_not_said_to_be_fine(standing: Standing) -> None:
+    (standing.folder / "silent").touch()
+    assert standing.converge(check_mode=True).changed
+    with pytest.raises(NotReady, match="the API does not answer: connection refused"):
+        standing.converge()
+
+
+def test_a_run_ends_when_every_node_has_the_new_proxy(standing: Standing) -> None:
+    standing.show(STATUS | {"updatedNumberScheduled": 1})
+    with pytest.raises(NotReady, match="daemonset kube-proxy: 1 of 2 up to date and available"):
+        standing.converge()
+
+
+MANIFEST = """
+spec:
+  containers:
+  - command:
+    - kube-apiserver
+    - --advertise-address=10.0.0.2
+    image: kube-apiserver:v1
+"""
+
+
+def test_a_cluster_from_before_learns_of_the_company_login_by_a_run(standing: Standing) -> None:
+    manifest = standing.folder / "etc/kubernetes/manifests/kube-apiserver.yaml"
+    manifest.parent.mkdir(parents=True)
+    manifest.write_text(MANIFEST)
+    assert not standing.converge().before["files"]
+    standing.request = replace(standing.request, provider=Provider("https://login.example.com", "kubernetes"))
+
+    foreseen = standing.converge(check_mode=True)
+    assert manifest.read_text() == MANIFEST
+    first = standing.converge()
+    assert (foreseen.before, foreseen.after) == (first.before, first.after)
+    command = yaml.safe_load(manifest.read_text())["spec"]["containers"][0]["command"]
+    assert command == ["kube-apiserver", "--authentication-config=/etc/kubernetes/audit/login.json", "--advertise-address=10.0.0.2"]
+    assert json.loads((standing.folder / "audit/login.json").read_text())["jwt"][0]["issuer"]["url"] == "https://login.example.com"
+    assert (standing.folder / "followed").exists(), "DNS and the Service proxies would know no new Service for a minute"
+    assert not standing.converge().changed
+
+    standing.request = replace(standing.request, provider=None)
+    assert standing.converge().changed
+    assert json.loads((standing.folder / "audit/login.json").read_text())["jwt"] == [], "the API server needs the file, even without a login"
+    assert not standing.converge().changed

@@ -1,0 +1,183 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a drill with a kind that fails on demand, and the outcome that they give."""
+
+from __future__ import annotations
+
+import json
+import random
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.data import Data
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.outcome import Measured, Outcome, compared, shared_fate
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Item, Kept, Part, Point
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Bucket, Folder, Objectives
+
+START = datetime(2026, 12, 1, tzinfo=UTC)
+OBJECTIVES = Objectives(timedelta(minutes=1), timedelta(hours=1), timedelta(minutes=15))
+ROWS = {"orders": Item(400, "a")}
+STEPS = ("kept", "save", "restore", "fingerprint", "check", "discard")
+
+
+@dataclass
+class Server:
+    """A kind whose parts share their points. Each step takes ``seconds``, and the one that is ``broken`` fails."""
+
+    age: float | None = 10
+    logged: bool = True
+    seconds: float = 5
+    broken: str = ""
+    error: SlipwayError | None = None
+    copy: dict[str, Item] = field(default_factory=lambda: ROWS)
+    time: float = 0
+    calls: list[str] = field(default_factory=list)
+
+    def step(self, name):
+        self.calls.append(name)
+        self.time += self.seconds
+        if name == self.broken:
+            raise self.error or CommandFailed(f"{name} failed\nDETAIL: the row (4111 1111)")
+
+    def now(self):
+        return START + timedelta(seconds=self.time)
+
+    def kept(self, parts, *, flush=True):
+        assert not flush
+        self.step("kept")
+        if self.age is None:
+            return [Kept() for _ in parts]
+        last = self.now() - timedelta(seconds=self.age)
+        return [Kept([Point(part.name, last)], (START, last) if self.logged else None) for part in parts]
+
+    def save(self, parts, name, *, quick=False, prove=False):
+        assert (quick, prove) == (True, True)
+        self.step("save")
+        return [Point(part.name, self.now(), name, fingerprint=ROWS) for part in parts]
+
+    def restore(self, parts, target, label, namespace=""):
+        self.step("restore")
+        return [Copy(label, namespace) for _ in parts]
+
+    def fingerprint(self, part, copy=None):
+        self.step("fingerprint")
+        return self.copy
+
+    def check(self, part, copy):
+        self.step("check")
+        return []
+
+    def discard(self, part, copy):
+        assert copy.namespace == "drill"
+        self.step("discard")
+
+
+def drilled(*kinds: Server) -> Outcome:
+    outcome = Outcome("prod", "environment", Clock(lambda: sum(each.time for each in kinds), now=kinds[0].now), START)
+    with ExitStack() as made:
+        data = Data(outcome, "drill", Ticker(lambda _: None), made)
+        for number, kind in enumerate(kinds):
+            parts = [Measured(Part(f"{name}{number}", "postgres")) for name in "ab"]
+            outcome.parts += parts
+            data.prove(kind, parts)
+    outcome.judge(OBJECTIVES)
+    return outcome
+
+
+def test_parts_with_one_point_share_a_restore_and_only_that_counts_as_rto():
+    said = drilled(kind := Server()).to_json()
+    assert kind.calls.count("restore") == 1
+    assert (said["passed"], said["rpo_seconds"], said["files_rpo_seconds"], said["rto_seconds"]) == (True, 10, None, 5)
+    assert [(part["passed"], part["count"]) for part in said["parts"]] == [(True, 400)] * 2
+
+
+@pytest.mark.parametrize("step", STEPS)
+def test_a_failed_step_fails_the_drill_hides_no_other_part_and_leaves_no_copy(step):
+    outcome = drilled(broken := Server(broken=step), Server(age=0))
+    said = outcome.to_json()
+    assert (said["passed"], [part["passed"] for part in said["parts"]]) == (False, [False, False, True, True])
+    assert (said["rto_seconds"] is None) == (step in STEPS[:3])
+    assert ("restore" in broken.calls) == ("discard" in broken.calls)
+    assert "4111" in outcome.report()
+    assert "4111" not in json.dumps(said)
+    assert ["FAILED" in line for line in outcome.table()[1:5]] == [True, True, False, False]
+
+
+SILENCES = [
+    answers.lost("pgBackRest", ""),
+    Unreachable("pgbackrest: it did not end within 300 s"),
+    NotReady("not ready in time", expired=True),
+    *(CommandFailed(f"it ended with {status}", status=status) for status in (137, 143, -9, None)),
+]
+
+
+@pytest.mark.parametrize("step", STEPS)
+def test_a_step_without_an_answer_is_neither_a_pass_nor_a_failure_and_hides_none(step):
+    for error in SILENCES:
+        outcome = drilled(Server(broken=step, error=error), Server(age=0))
+        assert (outcome.passed, outcome.failures(), ["UNKNOWN" in line for line in outcome.table()[1:5]]) == (False, [], [True, True, False, False])
+        with pytest.raises(Unreachable, match=f"is unknown: {error.message}"):
+            outcome.check_known()
+        beside = drilled(Server(broken=step, error=error), Server(copy={}))
+        beside.check_known()
+        assert [line.partition(":")[0] for line in beside.to_json()["problems"]] == ["a1, content", "b1, content"]
+
+
+@pytest.mark.parametrize("error", [CommandFailed("a file is missing", status=1), NotReady("it crashes", expired=False)])
+def test_a_bad_answer_is_a_failure(error):
+    outcome = drilled(Server(broken="restore", error=error))
+    outcome.check_known()
+    assert outcome.failures()
+
+
+def test_a_service_that_is_late_has_failed():
+    outcome = drilled(Server())
+    with outcome.checking("start", "service shop"):
+        raise NotReady("not ready in time", expired=True)
+    assert (len(outcome.failures()), outcome.rto) == (1, None)
+
+
+def test_a_part_without_a_backup_fails_and_none_is_made():
+    said = drilled(kind := Server(age=None)).to_json()
+    assert (said["passed"], said["rto_seconds"], kind.calls) == (False, None, ["kept"])
+    assert "has no backup" in said["problems"][0]
+
+
+@pytest.mark.parametrize(("given", "missed"), [({"age": 61}, ".rpo"), ({"age": 3601, "logged": False}, ".files_rpo"), ({"seconds": 901}, ".rto")])
+def test_a_missed_objective_fails(given, missed):
+    assert drilled(Server(**{key: value and value - 1 for key, value in given.items()})).passed
+    outcome = drilled(Server(**given))
+    assert not outcome.passed
+    assert f"objectives{missed} allows" in outcome.report()
+
+
+def test_any_difference_fails_and_changes_the_hash():
+    generator = random.Random(1)
+    for _ in range(50):
+        copy = generator.choice([{}, {"orders": Item(generator.randrange(400), "a")}, {"orders": Item(400, "b")}, ROWS | {"x\x1b[2J\n": Item(0, "")}])
+        outcome = drilled(Server(copy=copy))
+        assert not outcome.passed
+        assert outcome.parts[0].sha256 != Measured(outcome.parts[0].part, fingerprint=ROWS).sha256
+        assert all(problem.isprintable() for problem in compared(ROWS, copy))
+    assert compared(ROWS, {"orders": Item(100, "b")}) == ["the copy differs from its source: orders has 100 of 400"]
+
+
+@pytest.mark.parametrize(
+    ("store", "shared"),
+    [
+        (Bucket("b", "eu-west-1", account="2"), []),
+        (Bucket("b", "eu-west-1"), ["account"]),
+        (Bucket("b", "eu-central-1", account="1"), ["account", "region"]),
+        (Bucket("b", "eu-central-1", endpoint="https://s3.example.org"), []),
+        (Folder(Path("/backups")), []),
+    ],
+)
+def test_a_store_that_shares_the_fate_of_its_environment_is_named(store, shared):
+    assert [text.rpartition(".")[2] for text in shared_fate(store, {"account": "1", "region": "eu-central-1"})] == shared

@@ -1,0 +1,154 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The drill's namespace and the twins of released services, against an API server."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox, services, twins
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.task import searched
+from support import kube_api
+from support.pod_security import violations
+from support.score import GOLDEN
+
+NOW = datetime(2026, 12, 1, tzinfo=UTC)
+FENCE = {"spec": {"containers": [{"image": "tools"}]}, "status": {"podIP": "10.0.0.9"}}
+OF_KUBERNETES = ("default", "kube-node-lease", "kube-public", "kube-system")
+BINDING = {"host": b"db.live", "port": b"5432", "password": b"today", "uri": b"postgresql://u:today@db.live:5432/d", "ca.crt": b"live"}
+
+
+@pytest.fixture
+def api():
+    with kube_api.running() as running:
+        yield running
+
+
+@pytest.fixture
+def client(api, tmp_path):
+    return Client(connect(api.kubeconfig(tmp_path)), sleep=lambda _: None)
+
+
+def namespace(api, name, **metadata):
+    api.put(f"/api/v1/namespaces/{name}", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, **metadata}})
+
+
+def secret(name, values, kind="servicebinding.io/postgresql"):
+    data = {key: base64.b64encode(value).decode() for key, value in values.items()}
+    metadata = {"name": name, "namespace": "hello", "labels": {"slipway.platform/secret-name": name}}
+    return {"apiVersion": "v1", "kind": "Secret", "type": kind, "metadata": metadata, "data": data}
+
+
+def release(api, golden):
+    """Put the manifests of a release into the cluster, with its Secrets, and return them."""
+    manifests = list(yaml.load_all((GOLDEN / golden / "manifests.yaml").read_text(), yaml.CSafeLoader))
+    manifests += [secret(name, BINDING) for name in needs.Needs(tuple(manifests)).secrets]
+    for each in manifests:
+        if (kind := BUILT_IN.get((*split_api_version(each["apiVersion"]), each["kind"]))) and kind.namespaced:
+            live = each | {"metadata": each["metadata"] | {"namespace": "hello", "creationTimestamp": stamp(NOW)}, "status": {"succeeded": 1}}
+            api.put(kind.path("hello", each["metadata"]["name"]), live)
+    return manifests
+
+
+@pytest.mark.parametrize("golden", ["default", "rich"])
+def test_a_twin_refers_to_nothing_live(api, client, golden):
+    manifests = release(api, golden)
+    names = {each["metadata"]["name"] for each in manifests if each["kind"] == "Deployment"}
+    released = services.read(client, "hello", names, ())
+    assert released.services
+    copied = {twins.settings(each, {})["metadata"]["name"] for each in released.settings.values()}
+    for each in released.services:
+        before = json.dumps(each.spec)
+        spec = twins.pod(each, dict.fromkeys(sorted(each.claims)[:1], "copy"), {"db.live": "10.0.0.1"}, FENCE, 60)["spec"]
+        twin = twins.Original("drill", each.name, spec)
+        assert ({name for _, name in twin.reads} - copied, twin.claims - {"copy"}, violations(spec)) == (set(), set(), [])
+        assert spec["initContainers"][0]["name"] == "slipway-closed"
+        assert "serviceAccountName" not in spec
+        mounts = {mount["name"] for container in (*spec["initContainers"], *spec["containers"]) for mount in container.get("volumeMounts", ())}
+        assert mounts == {volume["name"] for volume in spec["volumes"]}
+        assert json.dumps(each.spec) == before
+    migrating = [first for each in released.services for first in each.spec["initContainers"] if first["name"] == "slipway-migrate"]
+    assert len(migrating) == sum(each["kind"] == "Job" for each in manifests)
+
+
+def test_called_services_start_too_unless_they_are_left_out():
+    def calls(caller, callee, **peer):
+        pods = [{"podSelector": {"matchLabels": {"app.kubernetes.io/name": name}}} for name in (caller, callee)]
+        return {"spec": pods[0] | {"egress": [{"to": [pods[1] | peer]}]}}
+
+    policies = [calls("a", "b"), calls("b", "c"), calls("c", "a"), calls("d", "a"), calls("a", "e", namespaceSelector={})]
+    assert services.with_callees(["a", "gone"], policies, set("abcde")) == ["a", "b", "c"]
+    assert services.with_callees(["a"], policies, set("acde")) == ["a"]
+
+
+@pytest.mark.parametrize(
+    ("access", "differs"),
+    [
+        ({"host": "10.0.0.1", "ca.crt": "copy"}, {"ca.crt": b"copy"}),
+        ({"host": "db.copy", "port": "6432"}, {"host": b"db.copy", "port": b"6432", "uri": b"postgresql://u:today@db.copy:6432/d"}),
+    ],
+)
+def test_a_binding_has_the_saved_values_and_leads_to_the_copy(access, differs):
+    saved = BINDING | {"password": b"saved"}
+    data = services.data_of(secret("db", BINDING), {("hello", "db"): saved}, {"db": access})
+    assert {key: base64.b64decode(value) for key, value in data.items()} == saved | differs
+
+
+def test_only_secrets_in_use_must_be_saved(api, client):
+    used = sorted(needs.Needs(tuple(release(api, "default"))).secrets)
+    api.put("/api/v1/namespaces/hello/secrets/idle", secret("idle", BINDING))
+    saved = {("hello", name): BINDING for name in used}
+    assert services.unsaved(client, "hello", saved) == []
+    assert services.unsaved(client, "hello", saved | {("hello", used[0]): BINDING | {"password": b"old"}}) == used[:1]
+    assert services.unsaved(client, "hello", {}) == used
+
+
+@pytest.mark.parametrize(
+    ("provider", "lease", "found"),
+    [("eks", "dev", {*OF_KUBERNETES, "foreign"}), ("eks", "host", set()), ("existing", "dev", set())],
+    ids=["own", "guest", "existing"],
+)
+def test_claims_of_other_environments_do_not_count(api, client, provider, lease, found):
+    namespace(api, "foreign")
+    namespace(api, "shop-b", labels={"slipway.platform/environment": "stage"})
+    namespace(api, "postgres-stage")
+    home = Home("dev", provider, Path(), Path(), "kube-system", "shop", lease=lease)
+    assert set(searched(home, ["postgres"], client)) == {"shop", "postgres"} | found
+
+
+def test_a_host_and_its_guest_leave_each_other_s_claims_alone(api, client):
+    for name in ("postgres", "postgres-local-prod"):
+        namespace(api, name)
+    host = Home("local", "kind", Path(), Path(), "kube-system", "shop", lease="local")
+    guest = Home("local-prod", "kind", Path(), Path(), "kube-system", "shop-local-prod", host="local", lease="local-prod")
+    assert searched(host, [], client, ["local-prod"]) == [*OF_KUBERNETES, "postgres", "shop"]
+    assert searched(guest, ["postgres-local-prod"], client) == ["postgres-local-prod", "shop-local-prod"]
+
+
+@pytest.mark.parametrize(("labels", "silent", "error"), [({}, 999, Conflict), ({sandbox.DRILL: "other"}, 119, Busy), ({sandbox.DRILL: "other"}, 121, None)])
+def test_only_the_namespace_of_a_lost_drill_is_deleted(api, client, labels, silent, error):
+    namespace(api, "drill", labels=labels, annotations={sandbox.ALIVE: stamp(NOW - timedelta(seconds=silent))})
+    opening = sandbox.opened(client, Kubectl("true", Path(os.devnull), "drill"), Clock(sleep=lambda _: None, now=lambda: NOW), lambda _: None)
+    if error:
+        with pytest.raises(error), opening:
+            pass
+        assert api.writes() == []
+        return
+    with opening as box:
+        assert box.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a", "namespace": "hello"}})["metadata"]["namespace"] == "drill"
+        assert api.objects["/api/v1/namespaces/drill"]["metadata"]["labels"][sandbox.DRILL] != "other"
+        assert "/apis/networking.k8s.io/v1/namespaces/drill/networkpolicies/closed" in api.objects

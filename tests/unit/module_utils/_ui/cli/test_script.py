@@ -1,0 +1,190 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""./slipway of a new project, as a process, with stand-ins for kubectl and ansible-playbook."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+from urllib.parse import parse_qs, urlsplit
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import files
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import logs, store
+from support.tree import CHECKOUT
+
+KUBECTL = """
+import json, os, sys, time
+from urllib.parse import parse_qs, urlsplit
+words = [word for word in sys.argv[1:] if not word.startswith(("--kubeconfig", "--namespace", "--request-timeout"))]
+with open(os.environ["CALLS"], "a") as calls:
+    calls.write(json.dumps(words) + "\\n")
+if words[0] == "exec":
+    print("started", flush=True)
+    time.sleep(60 if words[-1] == "hang" else 0)
+    sys.exit(7)
+if words[0] == "create":
+    made = json.load(sys.stdin)
+    print(json.dumps(made | {"metadata": made["metadata"] | {"uid": "1"}}))
+if words[0] == "get":
+    url = urlsplit(words[2])
+    name = url.path.split("/namespaces/")[1] + "".join("?" + key for key, values in parse_qs(url.query).items() if values == ["true"] and key != "timestamps")
+    answer = json.load(open(os.environ["ANSWERS"])).get(name, {"items": []})
+    sys.exit("Forbidden") if answer is None else print(answer if isinstance(answer, str) else json.dumps(answer))
+"""
+ANSIBLE = """
+import json, os, sys
+variables = {key: value["__ansible_unsafe"] for key, value in json.loads(sys.argv[5]).items()}
+number = int(variables["file"].removeprefix("/dev/fd/"))
+if sys.argv[1].endswith("dump"):
+    os.write(number, b"the dump")
+print(json.dumps([sys.argv[1], variables, "" if sys.argv[1].endswith("dump") else os.read(number, 99).decode()]))
+"""
+LABELS = {"app.kubernetes.io/name": "shop", "app.kubernetes.io/component": "service"}
+TEMPLATE = {"metadata": {"labels": LABELS}, "spec": {"containers": [{"name": "shop", "image": "shop@sha256:1"}]}}
+
+
+def running(name, **more):
+    status = {"name": "shop", "containerID": name, "state": {"running": {}}, **more}
+    return {"metadata": {"name": name, "labels": LABELS}, "spec": TEMPLATE["spec"], "status": {"containerStatuses": [status]}}
+
+
+class Project:
+    def __init__(self, folder):
+        self.folder, self.inventory, state = folder, folder / "inventories/prod", folder / ".slipway/prod"
+        script = next(each for each in files(CHECKOUT, "shop") if each.path == "slipway")
+        programs = {"bin/kubectl": KUBECTL, "bin/ansible-playbook": ANSIBLE}
+        texts = {"slipway": script.text, "inventories/prod/hosts.yml": "", ".slipway/prod/kubeconfig": "", "calls": ""}
+        for name, text in (texts | {name: f"#!{sys.executable} -S{text}" for name, text in programs.items()}).items():
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_text(text)
+            (folder / name).chmod(script.mode)
+        home = {"environment": "prod", "kubeconfig": str(state / "kubeconfig"), "state_dir": str(state), "namespace": "x", "services_namespace": "ns"}
+        inventory_cache.Note(home, str(folder / "policy.yml"), ["shop"], "postgres", inventory_cache.digest(self.inventory)).write(state / "door.json")
+        self.answers = {
+            "ns/deployments": {"items": [{"metadata": {"name": "shop", "labels": LABELS}, "spec": {"template": TEMPLATE}}]},
+            "postgres/pods": {"items": [running("postgres-0")]},
+            "ns/pods?watch": {"type": "ADDED", "object": running("new")},
+        }
+
+    def start(self, *words, python=()):
+        (self.folder / "answers").write_text(json.dumps(self.answers))
+        own = {"CALLS": self.folder / "calls", "ANSWERS": self.folder / "answers", "ANSIBLE_COLLECTIONS_PATH": CHECKOUT / "collections"}
+        environ = os.environ | {"PATH": f"{self.folder}/bin:/usr/bin:/bin"} | {name: str(value) for name, value in own.items()}
+        pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
+        return subprocess.Popen([sys.executable, *python, self.folder / "slipway", "prod", *words], env=environ, text=True, start_new_session=True, **pipes)
+
+    def run(self, *words, stdin="", python=()):
+        with self.start(*words, python=python) as process:
+            return (*process.communicate(stdin, timeout=120), process.returncode)
+
+    def calls(self, first):
+        return [words for words in map(json.loads, (self.folder / "calls").read_text().splitlines()) if words[0] == first]
+
+    def deleted(self):
+        return [words[-1] for words in self.calls("delete") if words[-1].startswith("shop-run-")]
+
+
+@pytest.fixture
+def project(tmp_path):
+    return Project(tmp_path)
+
+
+def test_logs_are_merged_by_time_are_no_terminal_code_and_need_no_slow_package(project):
+    project.answers |= {
+        "ns/pods": {"items": [running("a", lastState={"terminated": {"containerID": "old"}}), running("b"), running("c")]},
+        "ns/pods/a/log?previous": "2026-12-01T10:59:59+01:00 crashed",
+        "ns/pods/a/log": "2026-12-01T10:00:00.1Z \x1b[31mred\x1b[0m\n2026-12-01T10:00:02Z \x1b]0;title\x07\rfake",
+        "ns/pods/b/log": "2026-12-01T10:00:00.15Z between",
+        "ns/pods/c/log": None,
+    }
+    out, err, status = project.run("logs", python=["-X", "importtime"])
+    assert [line[11:] for line in out.splitlines()] == ["09:59:59Z a crashed", "10:00:00Z a red", "10:00:00Z b between", r"10:00:02Z a \x1b]0;title\x07\rfake"]
+    assert ("lines of c are missing: kubectl failed: Forbidden" in err, status) == (True, 125)
+    assert not {"ansible", "kubernetes", "boto3", "yaml", "urllib3", "cryptography"} & {line.rpartition("|")[2].strip() for line in err.splitlines()}
+
+
+@pytest.mark.slow
+def test_following_repeats_no_line_and_finds_new_pods(project):
+    first = "2026-12-01T10:00:00.1Z one"
+    project.answers |= {"ns/pods": {"items": [running("a")]}, "ns/pods/a/log": first, "ns/pods/a/log?follow": f"{first}\n2026-12-01T10:00:00.2Z two"}
+    with project.start("logs", "--follow") as process:
+        seen = [process.stdout.readline().split()[-1] for _ in range(2)]
+        project.answers |= {"ns/pods": {"items": [running("a"), running("b")]}, "ns/pods/b/log?follow": "2026-12-01T10:00:01Z three"}
+        (project.folder / "next").write_text(json.dumps(project.answers))
+        (project.folder / "next").replace(project.folder / "answers")
+        seen.append(process.stdout.readline().split()[-1])
+        process.terminate()
+    assert seen == ["one", "two", "three"]
+    assert ["2026-12-01T10:00:00Z"] in [parse_qs(urlsplit(words[2]).query).get("sinceTime") for words in project.calls("get")]
+
+
+def test_names_stay_data_in_the_query_for_the_store():
+    query = store.query("ns", logs.Wanted("shop", pod='x") or *'), ["a"], 5)
+    assert r'"kubernetes.pod_name":in("x\") or *") !"kubernetes.container_id":in("a")' in query
+
+
+def test_run_passes_the_status_on_and_leaves_no_pod(project):
+    assert project.run("run", "--", "false") == ("started\n", "", 7)
+    assert project.deleted() == [project.calls("exec")[0][2]]
+
+
+def test_a_pod_that_cannot_start_is_explained_and_deleted(project):
+    project.answers["ns/pods?watch"]["object"] = running("new", state={"waiting": {"reason": "ImagePullBackOff", "message": "not found"}})
+    _, err, status = project.run("shell")
+    assert ("ImagePullBackOff not found" in err, status, project.calls("exec"), len(project.deleted())) == (True, 125, [], 1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
+def test_a_killed_run_leaves_no_pod(project, number):
+    with project.start("run", "--", "hang") as process:
+        process.stdout.readline()
+        os.killpg(process.pid, number)
+    assert any(project.deleted() or threading.Event().wait(0.05) for _ in range(2000))
+
+
+@pytest.mark.parametrize(
+    "words", ["run -- true", "shell --confirm stage", "load", "secret set key", "secret unset key", "secret import", "kubectl delete pvc data"]
+)
+def test_under_a_policy_nothing_happens_without_the_name(project, words):
+    (project.folder / "policy.yml").touch()
+    out, err, status = project.run(*words.split(), stdin="prod\n")
+    assert (out, status, "add --confirm prod" in err) == ("", 125, True)
+    assert not [*project.calls("create"), *project.calls("delete"), *project.calls("exec")]
+
+
+def test_streams_reach_playbooks_beside_ansibles_own(project):
+    out, err, _ = project.run("dump")
+    assert (out, json.loads(err)[0]) == ("the dump", "slipway.platform.dump")
+    (project.folder / "policy.yml").touch()
+    playbook, variables, value = json.loads(project.run("secret", "set", "shop", "key", "--confirm", "prod", stdin="hunter2")[0])
+    assert (playbook, value, variables | {"file": ""}) == (
+        "slipway.platform.secret",
+        "hunter2",
+        {"service": "shop", "secret": "key", "confirm": "prod", "file": ""},
+    )
+
+
+@pytest.mark.parametrize("words", ["set key=hunter2", "set key hunter2", "set shop key hunter2", "key=hunter2", "unset key=hunter2", "import hunter2"])
+def test_a_secret_in_an_argument_is_refused_and_not_repeated(project, words):
+    out, err, status = project.run("secret", *words.split())
+    assert (out, status, "hunter2" in err) == ("", 2, False)
+
+
+def test_the_note_ends_with_a_change_of_the_inventory(project):
+    path = project.folder / ".slipway/prod/door.json"
+    assert inventory_cache.read(path, project.inventory)
+    (project.inventory / "group_vars/all").mkdir(parents=True)
+    (project.inventory / "group_vars/all/more.yml").write_text("slipway_namespace: other")
+    assert inventory_cache.read(path, project.inventory) is None
+
+
+def test_the_script_that_earlier_projects_have_still_works(tmp_path):
+    project = Project(tmp_path)
+    (tmp_path / "slipway").write_text((CHECKOUT / "tests/fixtures/stored/slipway-script-1").read_text())
+    shown, _ = project.start("--help").communicate(timeout=60)
+    assert "restore" in str(shown)
