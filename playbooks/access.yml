@@ -18,7 +18,7 @@
       when: slipway_services | rejectattr('name', 'defined') | length > 0
 
     - name: Note the way to the environment
-      ansible.builtin.import_tasks: tasks/door.yml
+      ansible.builtin.import_tasks: tasks/inventory_cache.yml
 
     # ./slipway names the file of its note, and needs no more: its user may have a kubeconfig of their own.
     - name: End if only the note is wanted

@@ -29,10 +29,10 @@
 
     # Before the copy: the data must not even reach an environment that was not meant.
     - name: Ask first, and record the change
-      ansible.builtin.import_tasks: tasks/consent.yml
+      ansible.builtin.import_tasks: tasks/confirmation.yml
       vars:
-        __consent_action: "{{ __clone.change }}"
-        __consent_always: true
+        __confirmation_action: "{{ __clone.change }}"
+        __confirmation_always: true
 
     - name: Create a masked copy beside the live data
       slipway.platform.backup_clone:

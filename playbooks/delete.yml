@@ -37,9 +37,9 @@
         quiet: true
 
     - name: Ask first, and record the change
-      ansible.builtin.import_tasks: tasks/consent.yml
+      ansible.builtin.import_tasks: tasks/confirmation.yml
       vars:
-        __consent_action: >-
+        __confirmation_action: >-
           delete the unused data {{ (__slipway_unused.objects | map(attribute='name') + ([copy] if copy is defined else [])) | join(' and ') }}
 
     - name: Delete the data

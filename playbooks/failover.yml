@@ -39,11 +39,11 @@
       block:
         # The rebuild records the change, once it has a cluster.
         - name: Ask first
-          ansible.builtin.import_tasks: tasks/consent.yml
+          ansible.builtin.import_tasks: tasks/confirmation.yml
           vars:
-            __consent_action: "{{ __failover.change }}"
-            __consent_always: true
-            __consent_records: false
+            __confirmation_action: "{{ __failover.change }}"
+            __confirmation_always: true
+            __confirmation_records: false
 
         - name: Pass the answer on to the rebuild
           ansible.builtin.set_fact:

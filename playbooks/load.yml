@@ -31,9 +31,9 @@
       register: __load
 
     - name: Ask first, and record the change
-      ansible.builtin.import_tasks: tasks/consent.yml
+      ansible.builtin.import_tasks: tasks/confirmation.yml
       vars:
-        __consent_action: "{{ __load.change }}"
+        __confirmation_action: "{{ __load.change }}"
 
     - name: Replace the database with the dump
       slipway.platform.postgres_load:

@@ -62,7 +62,7 @@
       ansible.builtin.import_tasks: tasks/rebuild/released.yml
 
     - name: Note the way to the environment
-      ansible.builtin.import_tasks: tasks/door.yml
+      ansible.builtin.import_tasks: tasks/inventory_cache.yml
 
     - name: Release the services
       ansible.builtin.include_tasks: tasks/release.yml

@@ -38,10 +38,10 @@
           name: "{{ __swap.name }}"
       block:
         - name: Ask first, and record the change
-          ansible.builtin.import_tasks: tasks/consent.yml
+          ansible.builtin.import_tasks: tasks/confirmation.yml
           vars:
-            __consent_action: "{{ __swap.change }}"
-            __consent_always: true
+            __confirmation_action: "{{ __swap.change }}"
+            __confirmation_always: true
 
         - name: Replace the live data, and keep it
           slipway.platform.backup_copy:

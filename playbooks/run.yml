@@ -32,9 +32,9 @@
       register: __run
 
     - name: Ask first, and record the change
-      ansible.builtin.import_tasks: tasks/consent.yml
+      ansible.builtin.import_tasks: tasks/confirmation.yml
       vars:
-        __consent_action: "{{ __run.change }}"
+        __confirmation_action: "{{ __run.change }}"
 
     - name: Run the command
       slipway.platform.one_off:

@@ -74,9 +74,9 @@
 
     # Before the first run, nothing uses the value, and there is no cluster to keep the record.
     - name: Ask first, and record the change
-      ansible.builtin.import_tasks: tasks/consent.yml
+      ansible.builtin.import_tasks: tasks/confirmation.yml
       vars:
-        __consent_action: "{{ 'import secrets' if dotenv is defined else ('unset' if __unsets else 'set') ~ ' the secret ' ~ __found.chosen.title }}"
+        __confirmation_action: "{{ 'import secrets' if dotenv is defined else ('unset' if __unsets else 'set') ~ ' the secret ' ~ __found.chosen.title }}"
       when: slipway.kubeconfig | length > 0 or __slipway_returned.unknown | default('') | length > 0
 
     - name: Ensure the value

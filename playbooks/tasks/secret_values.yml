@@ -3,7 +3,7 @@
   slipway.platform.own_secret_info:
     store: "{{ slipway.secret_store }}"
     secrets: "{{ __slipway_secrets }}"
-    door: "{{ slipway.door }}"
+    door: "{{ slipway.cli_prefix }}"
     playbook: "{{ lookup('slipway.platform.playbook_command', 'secret') }}"
   register: __slipway_values
 

@@ -6,7 +6,7 @@ __teardown_files: "{{ [slipway_state_dir] if __teardown_purge else [slipway_stat
 __teardown_alone: "{{ slipway.guest_of | length > 0 and __teardown_with_host is not defined and kind_result is defined }}"
 
 __teardown_kubeconfig: "{{ __teardown_folder.path ~ '/kubeconfig' if __teardown_cluster.status in ['ACTIVE', 'UPDATING'] else '' }}"
-__teardown_home: "{{ slipway.home | combine({'kubeconfig': __teardown_kubeconfig}) }}"
+__teardown_state_backend: "{{ slipway.home | combine({'kubeconfig': __teardown_kubeconfig}) }}"
 __teardown_seen:
   purge: "{{ __teardown_purge }}"
   cluster_status: "{{ __teardown_cluster.status }}"

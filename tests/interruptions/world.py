@@ -11,7 +11,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from support.load import load as sending
 from support.standing import Standing
 from support.tree import CHECKOUT
@@ -52,7 +52,7 @@ class World(Standing):
         It reads the total every 5 seconds.
         """
         try:
-            status, body = Site(self.url, self.authority).get("/api/greeting")
+            status, body = HttpEndpoint(self.url, self.authority).get("/api/greeting")
         except FAILURES:
             return None
         return int(json.loads(body)["visits"]["total"]) if status == 200 else None

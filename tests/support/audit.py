@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import people, result, run
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Answer, Fact, State
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene, Snapshot
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Snapshot
 from support.kube_api import KubeApi, Object
 from support.tree import CHECKOUT
 
@@ -140,7 +140,7 @@ def careless() -> Api:
 
 
 def audited(api: Api, given: people.People | None = None, now: datetime = NOW, wide: bool = True) -> dict[str, Answer]:
-    scene = Scene(Snapshot(Client(cast(connect.Transport, api), sleep=lambda _: None), wide), ("shop",), now)
+    scene = AuditContext(Snapshot(Client(cast(connect.Transport, api), sleep=lambda _: None), wide), ("shop",), now)
     return {one.item.key: one for one in run.answers(scene, given or people.People())[0]}
 
 
@@ -153,4 +153,4 @@ def sample_audit() -> result.Result:
     answers["on-call"] = people.attested(
         answers["on-call"], Fact(State.ATTESTED, "statement on-call.json", "ada states: weekly turns", at=NOW - timedelta(days=9))
     )
-    return result.of(list(answers.values()), Scene(Snapshot(Client(cast(connect.Transport, api))), ("shop",), NOW), "prod", ["a waiver has ended"])
+    return result.of(list(answers.values()), AuditContext(Snapshot(Client(cast(connect.Transport, api))), ("shop",), NOW), "prod", ["a waiver has ended"])

@@ -7,7 +7,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Endpoint, Scene, Service
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Endpoint, MonitoredEnvironment, Service
 
 
 def service(name: str = "hello", **more: Any) -> Service:
@@ -15,7 +15,7 @@ def service(name: str = "hello", **more: Any) -> Service:
     return Service(name, **(values | more))
 
 
-def scene(**more: Any) -> Scene:
+def scene(**more: Any) -> MonitoredEnvironment:
     """The service ``hello`` with these values, the service ``herald`` without metrics and routes, the gateway, and a server of each type."""
     services = (service("herald", port=None, routes=()), service(**more))
     endpoints = (
@@ -26,4 +26,4 @@ def scene(**more: Any) -> Scene:
         Endpoint("amqp", "amqp", "metrics", 15692),
     )
     backups = {"rpo": 15, "drill": 7 * 86400}
-    return Scene("local", "hello", "observability", services, endpoints, 5000, ("hello.localhost",), "gateway.ingress.svc:8443", backups)
+    return MonitoredEnvironment("local", "hello", "observability", services, endpoints, 5000, ("hello.localhost",), "gateway.ingress.svc:8443", backups)

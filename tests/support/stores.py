@@ -16,7 +16,7 @@ from typing import Any
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, start_page
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import MonitoredEnvironment
 from support.acme import free_ports
 from support.collecting import VICTORIA, get, running
 from support.go import program
@@ -63,7 +63,7 @@ def _victoria(name: str, project: str = "VictoriaMetrics") -> Path:
     return program(VICTORIA, name, f"github.com/VictoriaMetrics/{project}/app/{name}")
 
 
-def _configure(folder: Path, scene: Scene, rules: Sequence[dict[str, Any]], addresses: Mapping[str, str]) -> None:
+def _configure(folder: Path, scene: MonitoredEnvironment, rules: Sequence[dict[str, Any]], addresses: Mapping[str, str]) -> None:
     for name, text in start_page.files(scene).items():
         (folder / name).write_text(text)
     (folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "made-up", "interval": "1s", "rules": rules}]}, ensure_ascii=False))
@@ -74,7 +74,7 @@ def _configure(folder: Path, scene: Scene, rules: Sequence[dict[str, Any]], addr
 
 
 @contextmanager
-def stores(folder: Path, scene: Scene, rules: Sequence[dict[str, Any]] = (), heartbeat: bool = True) -> Iterator[Stores]:
+def stores(folder: Path, scene: MonitoredEnvironment, rules: Sequence[dict[str, Any]] = (), heartbeat: bool = True) -> Iterator[Stores]:
     """Start all programs, and wait until each of the rules has an alert."""
     at = {name: f"127.0.0.1:{port}" for name, port in zip(_PORTS, free_ports(len(_PORTS)), strict=True)}
     rules = [*rules, *([{"alert": alerts.HEARTBEAT, "expr": "vector(1)"}] if heartbeat else [])]

@@ -19,7 +19,7 @@ from ansible.template import Templar, trust_as_template
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import issued
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import Place
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import ZoneSelector
 from moto.acm.models import acm_backends
 from support import aws, kube_api, pki
 from support.aws_lists import Lists
@@ -122,7 +122,7 @@ def environment(tmp_path: Path) -> Iterator[Environment]:
         client = Aws(Access(simulated.region, endpoint_url=simulated.url), clock=Clock(clock.monotonic, clock.sleep, clock.now))
         with pytest.MonkeyPatch.context() as patch:
             simulated.into(patch)
-            arn = issued.ensure(client, issued.Request(HOST, (HOST,), place=Place(zone.rpartition("/")[2])), False).arn
+            arn = issued.ensure(client, issued.Request(HOST, (HOST,), place=ZoneSelector(zone.rpartition("/")[2])), False).arn
         acm_backends[simulated.account_id][simulated.region].set_certificate_in_use_by(arn, "a load balancer")
         yield Environment(simulated, lists, Zoo(tmp_path), kube, tmp_path)
 

@@ -11,11 +11,11 @@
   when: __rebuild.plan | length == 0 or ansible_check_mode
 
 - name: Ask first
-  ansible.builtin.import_tasks: ../consent.yml
+  ansible.builtin.import_tasks: ../confirmation.yml
   vars:
-    __consent_action: "{{ __rebuild.change }}"
-    __consent_always: true
-    __consent_records: "{{ not __rebuild.plan.fresh }}"
+    __confirmation_action: "{{ __rebuild.change }}"
+    __confirmation_always: true
+    __confirmation_records: "{{ not __rebuild.plan.fresh }}"
 
 - name: Bring back the CA, the ledger, the keys and the embedded registry's images
   slipway.platform.backup_rebuild:

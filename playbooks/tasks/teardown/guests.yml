@@ -24,7 +24,7 @@
   when: __teardown_with_host is defined
 
 - name: Ask first
-  ansible.builtin.include_tasks: ../consent.yml
+  ansible.builtin.include_tasks: ../confirmation.yml
   vars:
-    __consent_action: remove the environment
+    __confirmation_action: remove the environment
   when: __teardown_alone

@@ -26,7 +26,7 @@
 
 - name: Take the Lease of the environment
   slipway.platform.lease:
-    home: "{{ __teardown_home }}"
+    home: "{{ __teardown_state_backend }}"
     purpose: teardown
     wait: "{{ slipway_lease_wait | default(omit) }}"
   when: __teardown.reached
@@ -77,7 +77,7 @@
     name: slipway.platform.backup
     tasks_from: velero
   vars:
-    backup_home: "{{ __teardown_home }}"
+    backup_home: "{{ __teardown_state_backend }}"
     backup_settings: {}
   when: __teardown.reached and slipway.velero.wanted
 
@@ -155,13 +155,13 @@
   slipway.platform.results:
     directory: "{{ slipway_state_dir }}/results"
     values: {}
-    home: "{{ __teardown_home }}"
+    home: "{{ __teardown_state_backend }}"
     state: absent
   when: __teardown.reached
 
 - name: Give the Lease back before its cluster goes
   slipway.platform.lease:
-    home: "{{ __teardown_home }}"
+    home: "{{ __teardown_state_backend }}"
     state: released
   when: __teardown.reached and __teardown.takes_cluster
 

@@ -170,7 +170,7 @@ __ingress_dns_context: "{{ __ingress_dns_defaults | combine(ingress_dns_context)
 __ingress_dns_earlier: "{{ ingress_dns_context.earlier | default({}) }}"
 __ingress_dns_gateway: "{{ ingress_gateway if ingress_provider == 'existing' else {'name': 'gateway', 'namespace': ingress_namespace} }}"
 __ingress_dns_zone: "{{ ingress_aws if ingress_provider == 'aws' else ingress_dns }}"
-__ingress_dns_place:
+__ingress_dns_zone_selector:
   zone: "{{ '' if __ingress_dns_zone.zone_id | default('') else __ingress_dns_zone.zone | default('', true) }}"
   zone_id: "{{ __ingress_dns_zone.zone_id | default('', true) }}"
 __ingress_dns_in_zone: '(.*\.)?{{ __ingress_dns_zone.zone | default("") | trim(".") | lower | regex_escape }}\Z'

@@ -10,4 +10,4 @@
     grows: "{{ observability_cluster.grows | default(false) }}"
     node_selector: "{{ observability_node_selector }}"
     tolerations: "{{ observability_tolerations }}"
-  register: __observability_place
+  register: __observability_placement

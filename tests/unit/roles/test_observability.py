@@ -45,7 +45,7 @@ INPUTS: dict[str, Any] = {
     "__observability_config": CONFIG,
     "__observability_compiled": {"results": [{"programs": {name: {"path": f"/cache/{name}"}}} for name in ("vmauth", "metrics-server")]},
     "__observability_image": {},
-    "__observability_place": {"storage_classes": dict.fromkeys(("metrics", "logs", "alertmanager"), "gp3"), "runnable": {"kubernetes.io/arch": "amd64"}},
+    "__observability_placement": {"storage_classes": dict.fromkeys(("metrics", "logs", "alertmanager"), "gp3"), "runnable": {"kubernetes.io/arch": "amd64"}},
     "__observability_store": {"deliveries": [{"version": "1"}]},
 }
 

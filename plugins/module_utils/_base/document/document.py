@@ -35,7 +35,7 @@ class Mark:
 
 
 @dataclass(frozen=True)
-class Place:
+class SourcePosition:
     """The position of a value: of its key and of the value itself. ``raw``: the text of a scalar as written. ``plain``: it is YAML without quotes."""
 
     key: Mark
@@ -54,15 +54,15 @@ class Document:
 
     file: str
     data: Any
-    places: Mapping[KeyPath, Place]
+    places: Mapping[KeyPath, SourcePosition]
     lines: Sequence[str] = ()
     warnings: Sequence[Problem] = ()
 
-    def place(self, path: KeyPath) -> Place:
+    def place(self, path: KeyPath) -> SourcePosition:
         """Return the position of a path, or of its nearest parent that exists."""
         while path and path not in self.places:
             path = path[:-1]
-        return self.places.get(path, Place(Mark(1, 1), Mark(1, 1), None, False))
+        return self.places.get(path, SourcePosition(Mark(1, 1), Mark(1, 1), None, False))
 
     def at_value(self, path: KeyPath, message: str, hint: str = "") -> Problem:
         return self._at(self.place(path).value, path, message, hint)
@@ -243,7 +243,7 @@ class _Reader:
 
     def __init__(self, text: str, file: str, tags: Sequence[str]) -> None:
         self.text, self.file, self.tags = text, file, tags
-        self.places: dict[KeyPath, Place] = {}
+        self.places: dict[KeyPath, SourcePosition] = {}
         self.problems: list[Problem] = []
         self.warnings: list[Problem] = []
 
@@ -253,10 +253,10 @@ class _Reader:
             raise Refused(node.start_mark, f"{path_text(path)} has the tag {node.tag}", "write a plain value, and a text that begins with `!` in quotes")
         if isinstance(node, yaml.ScalarNode):
             plain = node.style is None and not self._written(node).startswith("!")
-            self.places[path] = Place(_mark(key.start_mark), _mark(node.start_mark), node.value, node.style in ("|", ">"), plain)
+            self.places[path] = SourcePosition(_mark(key.start_mark), _mark(node.start_mark), node.value, node.style in ("|", ">"), plain)
             return self._text(node, path) if kind in ("str", "merge", *self.tags) else _constant(node, kind, path)
         # The value of a plain mapping starts at its first key.
-        self.places[path] = Place(_mark(key.start_mark), _mark(node.start_mark), None, False)
+        self.places[path] = SourcePosition(_mark(key.start_mark), _mark(node.start_mark), None, False)
         if isinstance(node, yaml.MappingNode):
             return self._mapping(node, path)
         return [self.read(item, (*path, index), item) for index, item in enumerate(node.value)]

@@ -18,7 +18,7 @@ FAILURES = (OSError, http.client.HTTPException)
 """Errors of a request without a response."""
 
 
-class Site:
+class HttpEndpoint:
     """A host with its CA certificates. Each request has a new connection.
 
     Names below localhost always use the loopback address (RFC 6761 §6.3), regardless of the resolver. Others use the machine's proxy if there is one.

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, REQUEST_SECONDS, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, REQUEST_SECONDS, HttpEndpoint
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class Load:
     """Clients (``threads``) that request ``url`` again after ``pause`` seconds. A status of 400 or more, or no response within 10 s, is a failure."""
 
     def __init__(self, url: str, ca_file: Path | None, threads: int = 4, pause: float = 0.02, sleep: Callable[[float], None] = time.sleep) -> None:
-        self._site = Site(url, ca_file)
+        self._site = HttpEndpoint(url, ca_file)
         self._pause, self._sleep = pause, sleep
         self._lock = threading.Lock()
         self._stop = threading.Event()

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import CREATE_CAUSES, Finding, first_match
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import Scene, name_of, namespace_of, show, times
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot, name_of, namespace_of, show, times
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, conditions
 
@@ -19,7 +19,7 @@ _FAILED_STEPS = {
 }
 
 
-def findings(live: Object, judged: Verdict, scene: Scene) -> list[Finding]:
+def findings(live: Object, judged: Verdict, scene: PodSnapshot) -> list[Finding]:
     """Return all known reasons why an object is not ready."""
     if live["kind"] in ("Deployment", "StatefulSet", "DaemonSet") and _not_observed(live):
         return []  # the problems of its pods belong to the previous version
@@ -38,7 +38,7 @@ def findings(live: Object, judged: Verdict, scene: Scene) -> list[Finding]:
     return found
 
 
-def _creation_findings(live: Object, scene: Scene) -> Iterator[Finding]:
+def _creation_findings(live: Object, scene: PodSnapshot) -> Iterator[Finding]:
     """Find out why pods could not be created: quota, Pod Security, admission."""
     if live["kind"] not in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job"):
         return
@@ -55,7 +55,7 @@ def _creation_findings(live: Object, scene: Scene) -> Iterator[Finding]:
         yield Finding(name_of(live), cause.reason, text, cause.next_step, cause.grace, namespace_of(live), event=show(event) if event and stuck else message)
 
 
-def _job_findings(live: Object, judged: Verdict, found: list[Finding], scene: Scene) -> list[Finding]:
+def _job_findings(live: Object, judged: Verdict, found: list[Finding], scene: PodSnapshot) -> list[Finding]:
     """Explain a Job that failed, or whose pods failed twice, by the exit and the log of its last pod."""
     pods = sorted(scene.pods_of(live), key=lambda p: str(p["metadata"].get("creationTimestamp", "")))
     failed = [p for p in pods if (p.get("status") or {}).get("phase") == "Failed"]
@@ -75,7 +75,7 @@ def _job_findings(live: Object, judged: Verdict, found: list[Finding], scene: Sc
     return [job, *(f for f in found if f not in exits)]
 
 
-def _claim_findings(live: Object, scene: Scene) -> Iterator[Finding]:
+def _claim_findings(live: Object, scene: PodSnapshot) -> Iterator[Finding]:
     event = next((e for e in reversed(scene.events_of(live)) if e.get("type") == "Warning"), None)
     if event is not None:
         storage = live["spec"].get("storageClassName") or "the default"

@@ -13,7 +13,7 @@ _TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
 
 
 @dataclass(frozen=True)
-class Scene:
+class PodSnapshot:
     """The pods, replica sets and events in the namespace of a workload. ``adds_nodes``: whether Karpenter adds nodes for pods that have none."""
 
     pods: Sequence[Object] = ()

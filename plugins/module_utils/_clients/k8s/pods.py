@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.caus
     first_match,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import Scene, latest, name_of, namespace_of, show, times
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot, latest, name_of, namespace_of, show, times
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import conditions
 
 _KILLED = 128 + 9
@@ -37,7 +37,7 @@ _FAILED_PULL = "Failed to pull image"
 _REPEATED = re.compile(r"(?<=: )(?:failed to (?:pull and unpack image|resolve reference) \"[^\"]+\": )+")
 
 
-def pod_findings(pod: Object, scene: Scene) -> list[Finding]:
+def pod_findings(pod: Object, scene: PodSnapshot) -> list[Finding]:
     status = pod.get("status") or {}
     if status.get("phase") == "Succeeded":
         return []
@@ -67,7 +67,7 @@ def ended_with_its_node(end: Mapping[str, Any]) -> bool:
     return end.get("reason") in ("Unknown", "ContainerStatusUnknown")
 
 
-def _scheduling(pod: Object, scene: Scene) -> Iterator[Finding]:
+def _scheduling(pod: Object, scene: PodSnapshot) -> Iterator[Finding]:
     if not unschedulable(pod):
         return
     message = f"no node can run it: {conditions(pod)['PodScheduled'].get('message', '')}"
@@ -90,7 +90,7 @@ def _unlabelled(pod: Object) -> str:
     )
 
 
-def _mounts(pod: Object, scene: Scene) -> Iterator[Finding]:
+def _mounts(pod: Object, scene: PodSnapshot) -> Iterator[Finding]:
     events = scene.events_of(pod)
     for event in reversed(events):
         if event.get("reason") in ("FailedMount", "FailedAttachVolume"):
@@ -100,7 +100,7 @@ def _mounts(pod: Object, scene: Scene) -> Iterator[Finding]:
             return
 
 
-def _container_findings(pod: Object, status: Object, spec: Object, label: str, scene: Scene) -> list[Finding]:
+def _container_findings(pod: Object, status: Object, spec: Object, label: str, scene: PodSnapshot) -> list[Finding]:
     name, state = status["name"], status.get("state") or {}
     waiting = state.get("waiting") or {}
     reason, message = waiting.get("reason", ""), waiting.get("message", "")

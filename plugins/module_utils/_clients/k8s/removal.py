@@ -42,7 +42,7 @@ class Request:
 
 
 @dataclass(frozen=True)
-class Found:
+class RemovalPlan:
     """``exposed``: objects with a load balancer; ``addresses``: theirs. ``others``: remaining namespaces with sets of ours. ``retained``: remaining volumes."""
 
     exposed: tuple[Member, ...] = ()
@@ -91,7 +91,7 @@ def remove(client: Client, request: Request, progress: Callable[[str], None]) ->
     return Result(bool(names), True, "", names, list(found.addresses), list(found.others), list(found.retained))
 
 
-def look(client: Client, request: Request) -> Found:
+def look(client: Client, request: Request) -> RemovalPlan:
     there = {each["metadata"]["name"] for each in client.find(NAMESPACE)}
     sets = owners(client)
     with_sets = {parent.namespace for parent in sets} & there - set(SYSTEM)
@@ -103,7 +103,7 @@ def look(client: Client, request: Request) -> Found:
     claimed = {*ours, *request.namespaces}
     volumes = [each for each in client.find(VOLUME) if (each["spec"].get("claimRef") or {}).get("namespace") in claimed]
     deleted = [each for each in volumes if each["spec"].get("persistentVolumeReclaimPolicy") == "Delete"]
-    return Found(
+    return RemovalPlan(
         exposed=tuple(_member(each) for each in exposed),
         namespaces=tuple(ours),
         volumes=tuple(_member(each) for each in deleted),

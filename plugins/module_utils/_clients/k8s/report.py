@@ -10,7 +10,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, conditions
 
 NEW_NODE = "waiting for a new node"
@@ -54,14 +54,14 @@ def report(host: str, pending: Sequence[tuple[str, Verdict]], worst: Finding | N
     return NotReady("\n".join(lines), **facts)
 
 
-def pod_states(live: Object, scene: Scene) -> Iterator[tuple[str, str]]:
+def pod_states(live: Object, scene: PodSnapshot) -> Iterator[tuple[str, str]]:
     """Yield the pods of a workload that are not ready, each with a short state for the live line."""
     for pod in scene.pods_of(live) if live["kind"] != "Pod" else []:
         if conditions(pod).get("Ready", {}).get("status") != "True" and (pod.get("status") or {}).get("phase") != "Succeeded":
             yield pod["metadata"]["name"], _word(pod, scene)
 
 
-def _word(pod: Object, scene: Scene) -> str:
+def _word(pod: Object, scene: PodSnapshot) -> str:
     status = pod.get("status") or {}
     for container in [*(status.get("initContainerStatuses") or []), *(status.get("containerStatuses") or [])]:
         reason = (container.get("state", {}).get("waiting") or {}).get("reason", "")

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Kind, Object, split_api_version
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings, unschedulable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, verdict
 
@@ -108,7 +108,7 @@ def until_bound(client: Client, namespace: str, name: str) -> None:
             client.merge(kind, namespace, name, {"metadata": {"annotations": {"slipway.platform/waiting": value}}})
 
 
-def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], scene: Scene, seen: dict[tuple[str, ...], float]) -> None:
+def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], scene: PodSnapshot, seen: dict[tuple[str, ...], float]) -> None:
     """Raise if a cause has persisted for its grace, or if the time is up. ``seen`` stores since when each cause exists."""
     found = [f for target, judged in pending for f in diagnose.findings(target.live, judged, scene)]
     now = client.clock()
@@ -136,7 +136,7 @@ def _observe(client: Client, targets: list[Target], selector: str) -> list[Targe
     return [Target(t.key, t.kind, live[t.key.kind, t.key.namespace, t.key.name]) for t in targets]
 
 
-def _scene(client: Client, targets: list[Target]) -> Scene:
+def _scene(client: Client, targets: list[Target]) -> PodSnapshot:
     """Read the pods, replica sets and events in the namespaces of the targets that are not ready."""
     running = sorted({t.key.namespace for t in targets if t.key.kind in _RUNS_PODS})
     deploying = sorted({t.key.namespace for t in targets if t.key.kind == "Deployment"})
@@ -147,10 +147,10 @@ def _scene(client: Client, targets: list[Target]) -> Scene:
     for (kind, _), items in zip(wanted, lists, strict=True):
         found[kind.kind] += items
     adds_nodes = any(map(unschedulable, found["Pod"])) and client.kind("karpenter.sh/v1", "NodePool") is not None
-    return Scene(found["Pod"], found["ReplicaSet"], found["Event"], adds_nodes)
+    return PodSnapshot(found["Pod"], found["ReplicaSet"], found["Event"], adds_nodes)
 
 
-def _unblock(client: Client, targets: Iterable[Target], scene: Scene, progress: Callable[[str], None]) -> None:
+def _unblock(client: Client, targets: Iterable[Target], scene: PodSnapshot, progress: Callable[[str], None]) -> None:
     """Delete broken pods of an earlier version. A StatefulSet replaces them only once they are ready, which they never are.
 
     https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback
@@ -165,13 +165,13 @@ def _unblock(client: Client, targets: Iterable[Target], scene: Scene, progress: 
                     progress(f"deleted {name}: it has the previous version, is broken and blocks the update")
 
 
-def _waits_for_pod(target: Target, scene: Scene) -> bool:
+def _waits_for_pod(target: Target, scene: PodSnapshot) -> bool:
     """Return whether a claim waits for its first pod. Its volume is created only then, so the claim is as ready as it can be."""
     events = scene.events_of(target.live)
     return target.key.kind == "PersistentVolumeClaim" and bool(events) and events[-1].get("reason") == "WaitForFirstConsumer"
 
 
-def _line(pending: list[tuple[Target, Verdict]], scene: Scene) -> str:
+def _line(pending: list[tuple[Target, Verdict]], scene: PodSnapshot) -> str:
     parts = []
     for target, judged in pending:
         pods = [f"{name} {state}" for name, state in report.pod_states(target.live, scene)]
@@ -181,7 +181,7 @@ def _line(pending: list[tuple[Target, Verdict]], scene: Scene) -> str:
     return " · ".join([*parts[:4], *more, *patience])
 
 
-def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: list[Finding], scene: Scene, expired: bool) -> NotReady:
+def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: list[Finding], scene: PodSnapshot, expired: bool) -> NotReady:
     worst = report.most_telling(findings)
     logs = client.log(worst.namespace, worst.pod, worst.container, previous=worst.previous) if worst and worst.pod and worst.container else []
     if worst and not logs and worst.pod and worst.container and worst.previous:

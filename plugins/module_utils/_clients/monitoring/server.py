@@ -17,7 +17,7 @@ from urllib.parse import urlencode
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import reasons, urls
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import forward
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
@@ -106,9 +106,9 @@ class Server:
         return reasons.safe(text, [self._secret, self._login])
 
     @cached_property
-    def _site(self) -> Site:
+    def _site(self) -> HttpEndpoint:
         service = forward.service_of(self._address.url)
-        return Site(self._address.url, self._ca_file, self._address.ca, partial(forward.connect, self._client, service) if service else None)
+        return HttpEndpoint(self._address.url, self._ca_file, self._address.ca, partial(forward.connect, self._client, service) if service else None)
 
     @cached_property
     def _secret(self) -> str:

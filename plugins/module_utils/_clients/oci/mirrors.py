@@ -18,14 +18,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 
 
 @dataclass(frozen=True)
-class Place:
+class PullSource:
     """``insecure``: the registry may be reached without TLS."""
 
     image: Reference
     insecure: bool = False
 
 
-def places(image: Reference, settings: str) -> list[Place]:
+def places(image: Reference, settings: str) -> list[PullSource]:
     """Return the places of an image in the order in which to try them. ``settings`` is the content of registries.conf."""
     try:
         registries = tomllib.loads(settings).get("registry", [])
@@ -34,7 +34,7 @@ def places(image: Reference, settings: str) -> list[Place]:
     name = f"{image.registry}/{image.repository}"
     fitting = [(len(prefix), registry) for registry in registries if (prefix := _matched(name, str(registry.get("prefix") or registry.get("location", ""))))]
     if not fitting:
-        return [Place(image)]
+        return [PullSource(image)]
     length, registry = max(fitting, key=lambda item: item[0])
     if registry.get("blocked"):
         raise Denied(f"registries.conf of this machine blocks {name}")
@@ -50,7 +50,7 @@ def _matched(name: str, prefix: str) -> str:
     return prefix if prefix and re.match(re.escape(prefix) + r"(?=[/:]|\Z)", name) else ""
 
 
-def _moved(image: Reference, rest: str, tables: list[Mapping[str, Any]]) -> Iterator[Place]:
+def _moved(image: Reference, rest: str, tables: list[Mapping[str, Any]]) -> Iterator[PullSource]:
     for table in tables:
         moved = Reference.parse(f"{table['location']}{rest}") if table.get("location") else image
-        yield Place(replace(moved, tag=image.tag, digest=image.digest), bool(table.get("insecure")))
+        yield PullSource(replace(moved, tag=image.tag, digest=image.digest), bool(table.get("insecure")))

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.mo
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Administrator
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import KNOWN_LATER
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAMESPACE, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAMESPACE, SecretSpec
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import shared
 
 
@@ -85,7 +85,7 @@ def _passwords(bindings: Sequence[Binding], credentials: Mapping[str, Credential
     return {credential.username: (credential.password, binding.database) for credential, binding in used}
 
 
-def _wanted(binding: Binding, server: Server, state: store.State) -> Wanted:
+def _wanted(binding: Binding, server: Server, state: store.State) -> SecretSpec:
     """Return the binding with the login that is in use; a new binding starts with the first."""
     here = state.store.get(binding.secret)
     return model.wanted(binding, server, model.credential(binding, here).username if here else binding.logins[0])

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import Generator
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Stored, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import SecretSpec, Stored
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import Resource
 
 TYPE = "postgresql"
@@ -99,9 +99,9 @@ def credential(binding: Binding, stored: Stored) -> Credential:
     return Credential(username, stored.data.get(PASSWORD, ""))
 
 
-def wanted(binding: Binding, server: Server, username: str, renew: bool = False) -> Wanted:
+def wanted(binding: Binding, server: Server, username: str, renew: bool = False) -> SecretSpec:
     """Return the binding as a secret of the store. Its password is generated once, and again with ``renew``."""
-    return Wanted(
+    return SecretSpec(
         name=binding.secret,
         type=SECRET_TYPE,
         values={

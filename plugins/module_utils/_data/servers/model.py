@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import Generator
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, Stored, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec, Stored
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import Resource
 
 CLASS = "slipway.platform/class"
@@ -100,10 +100,10 @@ class Servers:
         """Return the name of the instance inside its server."""
         return instance.name.replace("-", self.binding.separator)
 
-    def wanted(self, instance: Instance) -> Wanted:
+    def wanted(self, instance: Instance) -> SecretSpec:
         """Return the binding as a secret of the store, with a generated password."""
         common = {"type": self.binding.type, "provider": "local", "host": self.host(instance), "port": str(self.port)}
-        return Wanted(
+        return SecretSpec(
             name=instance.name,
             type=self.secret_type,
             values={**common, **self.binding.values, **dict.fromkeys(self.binding.named, self.inside(instance))},

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, Served, shape, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, Served, shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Description, Entry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Refusals, gaining, images_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import migration
@@ -32,7 +32,7 @@ class Admitted:
 class Admission:
     """The checks of one run. Each raises an error, or adds to the warnings."""
 
-    def __init__(self, scene: Scene, now: datetime, started: Started, check: bool, listing: Listing) -> None:
+    def __init__(self, scene: ReleaseState, now: datetime, started: Started, check: bool, listing: Listing) -> None:
         self._scene, self._now, self._started, self._check = scene, now, started, check
         self._purpose = scene.scope["purpose"]
         self._listing, self._warnings = listing, listing.warnings

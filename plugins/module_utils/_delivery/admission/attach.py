@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import parcel
 
 
@@ -22,7 +22,7 @@ class Attached:
     warnings: list[str]
 
 
-def attach(scene: Scene, names: Collection[str], images: Collection[str], check_mode: bool) -> Attached:
+def attach(scene: ReleaseState, names: Collection[str], images: Collection[str], check_mode: bool) -> Attached:
     releases: dict[str, dict[str, Any]] = {}
     changed, unknown = False, []
     with scene.anybody.connect() as connect:

@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion, Taken, fetch
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, Served, shape
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, Served, shape
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
@@ -30,7 +30,7 @@ class Back:
     asked: dict[str, Any] = field(default_factory=dict)
 
 
-def back(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Back:
+def back(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Back:
     if scene.records.problem:
         raise Conflict(f"{scene.scope['ledger']}, line {scene.records.line}: {scene.records.problem}; so the recorded releases are unknown")
     earlier = _earlier_names(scene, listed)
@@ -59,7 +59,7 @@ def back(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], p
     return found
 
 
-def without_records(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion) -> dict[str, Served]:
+def without_records(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion) -> dict[str, Served]:
     """Return the services of a rollback whose caller names no registry, so that no record can be verified: those that the environment has kept."""
     unbuilt = {name for name, each in served.items() if not each.tag}
     asked = set(filter(promotion.covers, {*served, *(each.name for each in listed)} - unbuilt))
@@ -103,7 +103,7 @@ def _runs(served: Served | None, record: Record) -> bool:
     return served is not None and (served.tag, served.image.partition("@")[2]) == (record.release["version"], record.digest)
 
 
-def _returning(scene: Scene, name: str, record: Record, listed: Sequence[Listed], found: Back, taken: Taken) -> None:
+def _returning(scene: ReleaseState, name: str, record: Record, listed: Sequence[Listed], found: Back, taken: Taken) -> None:
     """Find the description of a record: in the environment, at the image, or at last in the checkout."""
     version, signed = record.release["version"], str(way_back.after(record).get("description") or "")
     taken.requested[name] = {"digest": record.digest, "description": signed, "version": version}
@@ -119,19 +119,19 @@ def _returning(scene: Scene, name: str, record: Record, listed: Sequence[Listed]
         raise NotFound(f"no score.yaml of {name} {version} was kept, and slipway_services lacks {name}: run this from the commit of {version}")
 
 
-def _entries(scene: Scene, name: str, version: str) -> list[Entry]:
+def _entries(scene: ReleaseState, name: str, version: str) -> list[Entry]:
     """Return the kept releases of a version, the newest first. Those that never served come last, because a later attempt may have failed."""
     served = {shape(each.manifests, name) for each in scene.revisions if each.status != FAILED}
     entries = [each for each in reversed(scene.kept.entries) if (each.service, each.tag) == (name, version)]
     return sorted(entries, key=lambda each: each.shape not in served)
 
 
-def _has(scene: Scene, entry: Entry, signed: str) -> bool:
+def _has(scene: ReleaseState, entry: Entry, signed: str) -> bool:
     found = scene.parcel(Served(entry.image, entry.tag, entry))
     return found is not None and signed in ("", found.hash)
 
 
-def _earlier_names(scene: Scene, listed: Sequence[Listed]) -> dict[str, list[str]]:
+def _earlier_names(scene: ReleaseState, listed: Sequence[Listed]) -> dict[str, list[str]]:
     """Return the earlier names of each renamed service. The entries still have a line ``renamed_from`` that the inventory has lost."""
     items = [*((each.service, each.item) for each in scene.kept.entries), *((each.name, each.item) for each in listed)]
     before = {name: str(item["renamed_from"]) for name, item in items if item.get("renamed_from")}
@@ -142,7 +142,7 @@ def _earlier_names(scene: Scene, listed: Sequence[Listed]) -> dict[str, list[str
     return found
 
 
-def _item(scene: Scene, name: str, heir: str, listed: Sequence[Listed], kept: Served | None, renamed: bool) -> dict[str, Any]:
+def _item(scene: ReleaseState, name: str, heir: str, listed: Sequence[Listed], kept: Served | None, renamed: bool) -> dict[str, Any]:
     """Return the settings of a service that the inventory lacks: those of its later name, or else its last ones."""
     last = (kept.entry if kept else None) or next((each for each in reversed(scene.kept.entries) if each.service == name), None)
     item = dict(next((each.item for each in listed if heir and each.name == heir), last.item if last else {}))

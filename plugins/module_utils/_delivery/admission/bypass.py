@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, signatures, stop
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, Fact, Verdict, deny, names
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 
@@ -48,7 +48,7 @@ def granted(asked: Rejections, images: Sequence[str], now: datetime, started: St
 def _shut(asked: Rejections, rules: Policy, trust: Trust, image: str, connect: Connect, now: datetime) -> tuple[Fact | None, list[Verdict]]:
     """Return the bypass of an image, and the verdicts that stay against it."""
     candidate, named = asked.candidate(image), Reference.parse(image)
-    facts = gather(candidate, [Place(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
+    facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
     opened = bypass.read(rules.bypass, candidate, facts, now)
     why = "; ".join(filter(None, (*opened.ignored, facts.why_unknown(FACTS, candidate.digest))))
     verdicts = [

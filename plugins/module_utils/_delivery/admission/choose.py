@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.back import back, without_records
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion, Taken, verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, Served
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, Served
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.release import runnable
 
@@ -40,7 +40,7 @@ class Chosen:
     changed: ClassVar[bool] = False
 
 
-def choose(scene: Scene, listed: Sequence[Listed], now: datetime) -> Chosen:
+def choose(scene: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chosen:
     purpose = scene.scope["purpose"]
     if purpose == "render" and scene.current:
         # Like a rollback, the files must not run the migration of an older version against the newer schema.
@@ -58,12 +58,12 @@ def choose(scene: Scene, listed: Sequence[Listed], now: datetime) -> Chosen:
     return replace(chosen, sources=["" if each.name in gone else source for each, source in zip(listed, chosen.sources, strict=True)])
 
 
-def as_released(scene: Scene, listed: Sequence[Listed]) -> Chosen:
+def as_released(scene: ReleaseState, listed: Sequence[Listed]) -> Chosen:
     """Keep every service as it was released, also in an environment without promotions."""
     return replace(_keeping(scene, listed, scene.served([each.name for each in listed]), True, []), notes=[])
 
 
-def _promoting(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken, now: datetime) -> Chosen:
+def _promoting(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken, now: datetime) -> Chosen:
     """Services without a build have no versions: they come with the others. A promotion of all services also removes those that the checkout lacks."""
     coming = {each.name for each in listed if promotion.covers(each.name) or not each.built}
     beside = {} if coming >= {each.name for each in listed} else {name: each for name, each in served.items() if name not in coming}
@@ -73,7 +73,7 @@ def _promoting(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Serv
     return _with(chosen, listed, taken)
 
 
-def _returning(scene: Scene, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:
+def _returning(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:
     if not any(promotion.version.values()):  # promote.yml refuses that
         return _keeping(scene, listed, served, False, taken.warnings)
     if not promotion.registry:  # promote.yml asks again when it has one
@@ -93,7 +93,7 @@ def _with(chosen: Chosen, listed: Sequence[Listed], taken: Taken) -> Chosen:
     return replace(chosen, sources=sources, requested=taken.requested, pinned=taken.pinned, warnings=taken.warnings)
 
 
-def _keeping(scene: Scene, listed: Sequence[Listed], kept: Mapping[str, Served], keeps_all: bool, warnings: list[str]) -> Chosen:
+def _keeping(scene: ReleaseState, listed: Sequence[Listed], kept: Mapping[str, Served], keeps_all: bool, warnings: list[str]) -> Chosen:
     paths = {name: str(path) for name, each in kept.items() if each.entry and (path := scene.kept.source(each.entry))}
     entries = {name: each.entry for name, each in kept.items() if each.entry and name in paths}
     names = {each.name for each in listed}

@@ -20,9 +20,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, signatures
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.admission import images_in, key
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -32,7 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 class Listing:
     """``setting``: the option ``admission``. Each public method returns whether the policy changed, or would in check mode."""
 
-    scene: Scene
+    scene: ReleaseState
     setting: Mapping[str, Any] | None
     now: datetime
     check: bool
@@ -137,7 +137,7 @@ class Listing:
         with asked.connect() as connect:
             for image in (each for each in images if each in built):
                 candidate, named = asked.candidate(image), Reference.parse(image)
-                facts = gather(candidate, [Place(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
+                facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
                 (verdict,) = bypass.apply([signatures.gate(wanted, candidate, facts, self.now)], bypass.read(rules.bypass, candidate, facts, self.now))
                 found |= {image: verdict.reason} if verdict.outcome != "allow" else {}
         return found

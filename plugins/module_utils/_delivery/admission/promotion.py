@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, parcel, plan, statements
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.parcel import Parcel
@@ -76,7 +76,7 @@ class Taken:
     pinned: dict[str, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
 
-    def take(self, scene: Scene, name: str, found: Parcel) -> None:
+    def take(self, scene: ReleaseState, name: str, found: Parcel) -> None:
         self.paths[name] = str(scene.kept.unpack(found.description))
         self.pin(name, found.images)
 
@@ -96,7 +96,7 @@ def fetch(connect: Connect, image: str, signed: str, advice: str) -> Parcel:
         raise Conflict(f"nothing was changed, because the description {short(signed)} of {image} can't be used: {error.message}; {advice}") from None
 
 
-def verified(scene: Scene, listed: Sequence[Listed], promotion: Promotion, taken: Taken, now: datetime) -> None:
+def verified(scene: ReleaseState, listed: Sequence[Listed], promotion: Promotion, taken: Taken, now: datetime) -> None:
     """Take the description of each candidate that a trusted verification signs. ``promotion_plan`` explains a wrong policy and a missing candidate."""
     try:
         asked = scene.rejections
@@ -117,7 +117,7 @@ def verified(scene: Scene, listed: Sequence[Listed], promotion: Promotion, taken
         taken.warnings.append(f"no verification covers a service without a build, so the checkout's score.yaml of {', '.join(unbuilt)} is used: check the plan")
 
 
-def _verified(scene: Scene, listed: Listed, promotion: Promotion, taken: Taken, connect: Connect, now: datetime) -> str:
+def _verified(scene: ReleaseState, listed: Listed, promotion: Promotion, taken: Taken, connect: Connect, now: datetime) -> str:
     """Take the description of a service, and return the files in which the checkout differs."""
     policy, found = scene.rejections.rules, None
     assert policy is not None
@@ -148,7 +148,7 @@ def _facts(source: Reference, digest: Digest, trust: Trust | None, connect: Conn
     return [fact for fact in statements.facts(found) if fact.digest == str(digest)]
 
 
-def _changed_without_a_build(scene: Scene, listed: Sequence[Listed]) -> Iterator[str]:
+def _changed_without_a_build(scene: ReleaseState, listed: Sequence[Listed]) -> Iterator[str]:
     served = scene.served([each.name for each in listed])
     for each in (one for one in listed if not one.built):
         entry = served[each.name].entry if each.name in served else None

@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.obje
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.ecr import is_ecr
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_tag
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements, stays
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
@@ -191,7 +191,7 @@ def publish(params: Mapping[str, Any], started: Started, now: datetime) -> Publi
     urgent = step == "teardown" or bool(params["revision"] or scope["promotion"].get("rollback"))
     done = Published()
     try:
-        scene = Scene.read(params["store"], scope)
+        scene = ReleaseState.read(params["store"], scope)
         asked = Rejections.of({**scope["rejections"], "policy": "", **(_URGENT if urgent and step != "after" else {})})
         problems = _STEPS[step](_Run(params, scene, asked, now, done))
     except SlipwayError as error:
@@ -213,7 +213,7 @@ class _Run:
     """The steps. Each returns what it could not do."""
 
     params: Mapping[str, Any]
-    scene: Scene
+    scene: ReleaseState
     asked: Rejections
     now: datetime
     done: Published

@@ -46,7 +46,7 @@ class Served:
 
 
 @dataclass
-class Scene:
+class ReleaseState:
     """``scope``: the option of that name. ``unknown``: why the cluster gave no answer. ``doubt``: why it is unknown whether there was a promotion."""
 
     scope: Mapping[str, Any]
@@ -57,7 +57,7 @@ class Scene:
     doubt: str = field(default="", init=False)
 
     @classmethod
-    def read(cls, option: Mapping[str, Any] | None, scope: Mapping[str, Any]) -> Scene:
+    def read(cls, option: Mapping[str, Any] | None, scope: Mapping[str, Any]) -> ReleaseState:
         state, name = Path(scope["state_dir"]), scope["namespace"]
         try:
             store = Store.of(option)

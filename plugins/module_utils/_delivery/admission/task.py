@@ -17,25 +17,25 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.choose import Chosen, choose
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.listing import Listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.publish import Published, publish
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 
 
 def serving_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Chosen:
     scope = params["scope"]
     if scope["purpose"] == "checkout":
         return Chosen()
-    return choose(Scene.read(params["store"], scope), checkout.listed(params["services"], Path(scope["project_dir"])), utc_now())
+    return choose(ReleaseState.read(params["store"], scope), checkout.listed(params["services"], Path(scope["project_dir"])), utc_now())
 
 
 def serving_attach(params: dict[str, Any], check_mode: bool, progress: Progress) -> Attached:
     scope = params["scope"]
     names = [each.name for each in checkout.listed(params["services"], Path(scope["project_dir"]))]
-    return attach(Scene.read(params["store"], scope), names, params["images"], check_mode)
+    return attach(ReleaseState.read(params["store"], scope), names, params["images"], check_mode)
 
 
 def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Admitted:
     params = plain(params, "options")
-    scene, now = Scene.read(params["store"], params["scope"]), utc_now()
+    scene, now = ReleaseState.read(params["store"], params["scope"]), utc_now()
     listing = Listing(scene, params.get("admission"), now, check_mode, progress)
     if params.get("settle"):
         return Admitted(listing.settle(), listing.warnings)

@@ -40,7 +40,7 @@ class Arrival:
 
 
 @dataclass
-class Scene:
+class SyncState:
     """The files, their repository and the cluster at one moment. ``recorded``: the image that the last run wrote for each service."""
 
     puller: Puller
@@ -51,7 +51,7 @@ class Scene:
     notes: list[str] = field(default_factory=list)
 
     @classmethod
-    def read(cls, puller: Puller, folder: Path, recorded: Mapping[str, str], kubeconfig: Path) -> Scene:
+    def read(cls, puller: Puller, folder: Path, recorded: Mapping[str, str], kubeconfig: Path) -> SyncState:
         scene = cls(puller, folder, recorded, running.read({"kubeconfig": str(kubeconfig), "name": puller.target, "namespace": puller.target}))
         try:
             scene.pulled = Pulled.read(Client(connect(kubeconfig)), puller) if puller.controller == "flux" and kubeconfig.exists() else None

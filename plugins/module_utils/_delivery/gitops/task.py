@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secr
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange, arrival, charts, flux, folder, login, pullers, secrets, sync
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import Arrival
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import adoption
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import Place
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import carry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.folder import Change
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
@@ -76,7 +76,7 @@ def manifest_tree(params: dict[str, Any], check_mode: bool, progress: Progress, 
     puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
     release = ApplySet(params["namespace"], params["namespace"])
     manifests = [*map(release.member, flatten(params["definitions"])), *flatten(params["others"], "others")]
-    place, services = Place.of(params.get("flagger")), params.get("services") or {}
+    place, services = FlaggerSettings.of(params.get("flagger")), params.get("services") or {}
     manifests, services, lost = carry(manifests, services, place) if puller.rollouts else (manifests, services, [])
     files = arrange.arrange(puller.annotate(manifests))
     pulling, warnings = _for_controller(puller, manifests, params)
@@ -119,7 +119,7 @@ def tree_info(params: dict[str, Any], check_mode: bool, progress: Progress, star
     recorded, services, end = {name: each["image"] for name, each in params["recorded"].items()}, params["services"], clock.monotonic() + params["wait"]
     while True:
         try:
-            scene = arrival.Scene.read(puller, place, recorded, Path(params["kubeconfig"]))
+            scene = arrival.SyncState.read(puller, place, recorded, Path(params["kubeconfig"]))
             found = scene.arrivals(services)
         except SlipwayError as error:
             scene, found = None, [Arrival(name, "", "", Verdict.UNKNOWN, error.message) for name in services]

@@ -29,7 +29,7 @@ UNREADABLE = "unreadable"
 
 
 @dataclass(frozen=True)
-class Place:
+class ImageRepository:
     """A repository with the service's image, or the one that will receive it."""
 
     registry: Registry
@@ -45,7 +45,12 @@ class Gathered:
 
 
 def gather(
-    candidate: Candidate, places: Sequence[Place], looked: Sequence[Environment], trust: Trust, policy: Policy, needed: Callable[[Facts], Collection[str]]
+    candidate: Candidate,
+    places: Sequence[ImageRepository],
+    looked: Sequence[Environment],
+    trust: Trust,
+    policy: Policy,
+    needed: Callable[[Facts], Collection[str]],
 ) -> Gathered:
     """Collect all facts. ``places``: source and destination of the candidate. ``needed``: returns further digests whose statements are needed.
 
@@ -114,7 +119,7 @@ class _Read:
     notices: tuple[Notice, ...] = ()
 
 
-def _read(digest: str, places: Sequence[Place], trust: Trust, upstream: str = "") -> _Read:
+def _read(digest: str, places: Sequence[ImageRepository], trust: Trust, upstream: str = "") -> _Read:
     """Read the statements on a digest in all places, and the notices of ``upstream``. If one can't be fetched, all are unknown: it could be a rejection."""
     facts: dict[tuple[object, ...], Fact] = {}
     ignored: list[str] = []
@@ -137,7 +142,7 @@ def _read(digest: str, places: Sequence[Place], trust: Trust, upstream: str = ""
     return _Read(tuple(facts.values()), {}, tuple(ignored), tuple(notices))
 
 
-def _signatures(digest: str, places: Sequence[Place], trust: Trust) -> tuple[tuple[Signature, ...], str]:
+def _signatures(digest: str, places: Sequence[ImageRepository], trust: Trust) -> tuple[tuple[Signature, ...], str]:
     """Return the signatures at the source. A promotion copies them all, and fails rather than leave one behind."""
     try:
         found = cosign.verify(places[0].registry, places[0].repository, Digest.parse(digest), trust)
@@ -147,7 +152,7 @@ def _signatures(digest: str, places: Sequence[Place], trust: Trust) -> tuple[tup
     return found, f"{lost.reference}: {lost.problem}" if lost else ""
 
 
-def _tags(candidate: Candidate, places: Sequence[Place], scheme: Scheme) -> tuple[dict[str, str], dict[str, str]]:
+def _tags(candidate: Candidate, places: Sequence[ImageRepository], scheme: Scheme) -> tuple[dict[str, str], dict[str, str]]:
     """Return the digests of the tags that matter for the candidate's version. The destination takes precedence over the source."""
     found: dict[str, str] = {}
     for place in places:
@@ -175,7 +180,7 @@ def _matters(name: str, version: str, scheme: Scheme) -> bool:
     return name in known and known[name] == known.get(version)
 
 
-def _resolve(place: Place, tag: str) -> str:
+def _resolve(place: ImageRepository, tag: str) -> str:
     manifest = place.registry.find(place.repository, tag)
     return str(manifest.digest) if manifest else ""
 

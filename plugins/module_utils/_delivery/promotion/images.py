@@ -29,14 +29,14 @@ class Request:
 
 
 @dataclass(frozen=True)
-class Found:
+class DesiredImages:
     """``images``: ``{reference, tag}`` by service, in the format of the role ``release``."""
 
     images: dict[str, dict[str, str]]
     changed: ClassVar[bool] = False
 
 
-def find(request: Request) -> Found:
+def find(request: Request) -> DesiredImages:
     """Return the images, except removed ones. Raise ``NotFound`` if a requested service was never released, and ``Conflict`` if the ledger is broken."""
     records = ledger.verify(request.ledger, request.trust, request.environment)
     if records.problem:
@@ -54,4 +54,4 @@ def find(request: Request) -> Found:
             "from slipway_services",
             services=missing,
         )
-    return Found(images)
+    return DesiredImages(images)

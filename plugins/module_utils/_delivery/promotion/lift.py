@@ -30,7 +30,7 @@ def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: S
     part = part if asked.trust else replace(part, lifters=frozenset())
     _check_key(asked, signer)
     applies = None if everywhere else {"", asked.environment, asked.rules.upstream_name if asked.rules else ""}
-    wanted: list[say.Wanted] = []
+    wanted: list[say.StatementSpec] = []
     lifted: dict[str, Fact] = {}
     stay: dict[str, Fact] = {}
     ever_rejected = False
@@ -42,7 +42,7 @@ def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: S
         own = {rejected.name_of(each): each for each in standing if each in signed.facts and rejected.may_lift(part, signer.name, each)}
         lifted, stay = lifted | own, stay | {rejected.name_of(each): each for each in standing if rejected.name_of(each) not in own}
         if own:
-            wanted.append(say.Wanted("lifted", str(place), {"reason": reason, "rejections": sorted(own), "key": pem(signer.public_key)}))
+            wanted.append(say.StatementSpec("lifted", str(place), {"reason": reason, "rejections": sorted(own), "key": pem(signer.public_key)}))
     rest = [f"{rejected.told(each)}; only the key of {names({each.by, *part.lifters})} can lift that" for each in stay.values()]
     rest += [f"on the policy's reject list, by {each.by}: {each.reason}; remove it from gates.rejected" for each in part.entries if each.digest == digest]
     if not wanted and rest:

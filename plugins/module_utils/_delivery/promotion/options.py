@@ -266,15 +266,15 @@ def ended(params: Mapping[str, Any]) -> Callable[[plan.Plan], bool]:
     return has_ended
 
 
-def wanted(params: Mapping[str, Any], now: datetime) -> tuple[say.Wanted, ...]:
+def wanted(params: Mapping[str, Any], now: datetime) -> tuple[say.StatementSpec, ...]:
     """Return the statements of ``promotion_statement``."""
     releases = (params.get("releases") or {}).values()
     signed = {("verified", one["image"]): {name: one[name] for name in ("description", "versions")} for one in releases if one["description"]}
     asked = [(one, image) for one in params["statements"] for image in one["images"]]
-    found = [say.Wanted(one["type"], image, one["fields"] | signed.get((one["type"], image), {}), bool(one.get("once"))) for one, image in asked]
+    found = [say.StatementSpec(one["type"], image, one["fields"] | signed.get((one["type"], image), {}), bool(one.get("once"))) for one, image in asked]
     for night in params.get("nights", ()):
         fields = {name: night[name] for name in statements.FIELDS["slept"] if night[name]}
-        found += [say.Wanted("slept", image, fields) for image in night["images"]]
+        found += [say.StatementSpec("slept", image, fields) for image in night["images"]]
     if params["approve"]:
         approve = params["approve"]
         planned = plan.read(Path(approve["plan"])).plan
@@ -286,7 +286,7 @@ def wanted(params: Mapping[str, Any], now: datetime) -> tuple[say.Wanted, ...]:
     return tuple(found)
 
 
-def approvals(planned: plan.Plan, environment: str, hours: int, by: str, now: datetime) -> list[say.Wanted]:
+def approvals(planned: plan.Plan, environment: str, hours: int, by: str, now: datetime) -> list[say.StatementSpec]:
     """Return an approval of a plan for each of its digests, to be attached at the digest's source."""
     if planned.environment != environment:
         raise InvalidInput(f"the plan is for {planned.environment!r}, but the approval is for {environment!r}: choose the matching inventory or plan")
@@ -301,7 +301,7 @@ def approvals(planned: plan.Plan, environment: str, hours: int, by: str, now: da
     except OverflowError:
         raise InvalidInput(f"hours is {hours}: the approval would expire after the year 9999") from None
     fields = {"environment": environment, "plan": planned.hash, "expires": expires}
-    return [say.Wanted("approved", f"{prepare.bare(change.source)}@{change.digest}", fields) for change in planned.changes]
+    return [say.StatementSpec("approved", f"{prepare.bare(change.source)}@{change.digest}", fields) for change in planned.changes]
 
 
 def record_request(params: Mapping[str, Any], check_mode: bool) -> recording.Request:

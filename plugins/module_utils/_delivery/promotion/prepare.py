@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, load
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, drills, environments, sent, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather, version_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather, version_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Provisions, Saved, State, document, verify
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.record import check_signer
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
@@ -328,7 +328,7 @@ def _judge(
     def needed(facts: Facts) -> tuple[str, ...]:
         return digests_needed(policy, change.version, change.digest, facts.tags)
 
-    found = gather(candidate, [Place(connect(host), name) for host, name in places], looked, trust, policy, needed)
+    found = gather(candidate, [ImageRepository(connect(host), name) for host, name in places], looked, trust, policy, needed)
     approvals = tuple(
         {"service": change.service, "by": fact.by, "time": timestamps.text(fact.time), "expires": fact.predicate.get("expires"), "reference": fact.reference}
         for fact in sorted(found.facts.of("approved", change.digest, {plan.environment}), key=lambda fact: (fact.time, fact.by))

@@ -26,7 +26,7 @@ _ALWAYS_NEWS = ("tested", "verified", "scanned")
 
 
 @dataclass(frozen=True)
-class Wanted:
+class StatementSpec:
     """A requested statement: its type, the image (a tag is resolved once), and the fields of its type. ``once``: an equal earlier result will do."""
 
     type: str
@@ -60,13 +60,13 @@ class Result:
         return any(one.changed for one in self.statements)
 
 
-def say(wanted: Sequence[Wanted], signer: Signer, connect: Connect, now: datetime, check_mode: bool = False) -> Result:
+def say(wanted: Sequence[StatementSpec], signer: Signer, connect: Connect, now: datetime, check_mode: bool = False) -> Result:
     """Attach the missing statements. All of them are checked before anything is written."""
     checked = [_checked(one, signer.name, now) for one in wanted]
     return Result(tuple(_say(one, image, predicate, signer, connect, check_mode) for one, image, predicate in checked))
 
 
-def _checked(one: Wanted, by: str, now: datetime) -> tuple[Wanted, Reference, dict[str, Any]]:
+def _checked(one: StatementSpec, by: str, now: datetime) -> tuple[StatementSpec, Reference, dict[str, Any]]:
     if one.type == "promoted":
         raise InvalidInput("use promotion_record for a promotion, because it also writes the ledger")
     image = named(one.image, f"statement {one.type!r}")
@@ -75,7 +75,7 @@ def _checked(one: Wanted, by: str, now: datetime) -> tuple[Wanted, Reference, di
     return one, image, predicate
 
 
-def _say(one: Wanted, image: Reference, predicate: Mapping[str, Any], signer: Signer, connect: Connect, check_mode: bool) -> Said:
+def _say(one: StatementSpec, image: Reference, predicate: Mapping[str, Any], signer: Signer, connect: Connect, check_mode: bool) -> Said:
     registry = connect(image.registry)
     subject = registry.manifest(image.repository, str(image.digest or image.tag)).descriptor
     before = None if one.type in _ALWAYS_NEWS and not one.once else _said_before(connect, image, str(subject.digest), one.type, predicate, signer)
@@ -118,7 +118,7 @@ def _content(predicate: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in predicate.items() if name not in ("time", "expires")}
 
 
-def _refuse_expired(one: Wanted, now: datetime) -> None:
+def _refuse_expired(one: StatementSpec, now: datetime) -> None:
     ends = one.fields.get("expires")
     if ends and timestamps.parse(ends, "'expires'") <= now:
         raise InvalidInput(f"the statement {one.type!r} on {one.image} would expire at {ends}, which has passed: set a later time")

@@ -134,7 +134,7 @@ def promotion_ledger(params: dict[str, Any], check_mode: bool, progress: Progres
         return share.update(own, options.other_ledgers(params, connect), check_mode, params["optional"])
 
 
-def promotion_images(params: dict[str, Any], check_mode: bool, progress: Progress) -> images.Found:
+def promotion_images(params: dict[str, Any], check_mode: bool, progress: Progress) -> images.DesiredImages:
     trusted = options.trust_if_any(params, params["environment"])
     return images.find(images.Request(params["environment"], Path(params["ledger"]), trusted, params["services"], params["built"], params["released"]))
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, is_ready
@@ -51,7 +51,7 @@ def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_f
 
 def answered(smoke: Smoke, url: str, ca_file: Path | None) -> tuple[int, ...]:
     """Return the numbers of the requests that the old version answers as the new one must."""
-    site = Site(url, ca_file)
+    site = HttpEndpoint(url, ca_file)
     return tuple(number for number, request in enumerate(smoke.requests) if _wrong(site, request, {}) is None)
 
 
@@ -64,9 +64,9 @@ def _fault_of_requests(
     cluster: Cluster, requests: Sequence[Request], url: str, ca_file: Path | None, headers: Mapping[str, str], patience: tuple[float, float]
 ) -> Fault | None:
     """Repeat the requests until all responses are right, or for this time: after wrong responses, and after none."""
-    if not requests:  # a Site takes long to load its certificates
+    if not requests:  # an HttpEndpoint takes long to load its certificates
         return None
-    site, started = Site(url, ca_file), cluster.clock()
+    site, started = HttpEndpoint(url, ca_file), cluster.clock()
     while wrong := next(filter(None, (_wrong(site, request, headers) for request in requests)), None):
         if cluster.clock() - started >= patience[1 if wrong.late else 0]:
             return wrong
@@ -74,7 +74,7 @@ def _fault_of_requests(
     return None
 
 
-def _wrong(site: Site, request: Request, headers: Mapping[str, str]) -> Fault | None:
+def _wrong(site: HttpEndpoint, request: Request, headers: Mapping[str, str]) -> Fault | None:
     try:
         status, body = site.get(request.path, headers)
     except FAILURES as error:

@@ -30,7 +30,7 @@ def ensure(image: Image, place: Reference, known: Database, signer: Signer, conn
     place = place.with_digest(Digest.parse(image.digest))
     if _is_newest(fields, place, signer, connect, now):
         return False
-    return say.say([say.Wanted("scanned", str(place), fields)], signer, connect, now, check_mode).changed
+    return say.say([say.StatementSpec("scanned", str(place), fields)], signer, connect, now, check_mode).changed
 
 
 def _is_newest(fields: Mapping[str, Any], place: Reference, signer: Signer, connect: Connect, now: datetime) -> bool:

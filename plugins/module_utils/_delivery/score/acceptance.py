@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.c
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import Process, Workload
 
-_Found = tuple[KeyPath, Fault]
+_FaultAt = tuple[KeyPath, Fault]
 
 
 def check(found: Sequence[Context]) -> None:
@@ -39,7 +39,7 @@ def warnings(context: Context) -> list[str]:
     return [*map(str, _placed(context.workload, list(_units(context)))), *(text for _, text in _units_of_inventory(context))]
 
 
-def _routes(context: Context) -> Iterator[_Found]:
+def _routes(context: Context) -> Iterator[_FaultAt]:
     for route in context.routes:
         written = context.workload.resources[route.resource].params
         for key, fault in (("host", values.host(route.host.removeprefix("*."))), ("path", values.route_path(route.path))):
@@ -48,7 +48,7 @@ def _routes(context: Context) -> Iterator[_Found]:
                 yield ("resources", route.resource, "params", key), Fault(f"with its placeholders filled in, {fault.message}", hint)
 
 
-def _bindings(context: Context, taken: dict[str, str]) -> Iterator[_Found]:
+def _bindings(context: Context, taken: dict[str, str]) -> Iterator[_FaultAt]:
     """Check the names of the resources' Secrets, which also become values of labels. ``taken``: those of other services, each with its resource."""
     for name, resource in context.workload.resources.items():
         path, secret = ("resources", name), f"{context.name}-{name}"
@@ -63,7 +63,7 @@ def _bindings(context: Context, taken: dict[str, str]) -> Iterator[_Found]:
                 yield path, Fault(f"its secret would have the same name as that of {other}, `{secret}`", "rename the service or the resource")
 
 
-def _outputs(context: Context) -> Iterator[_Found]:
+def _outputs(context: Context) -> Iterator[_FaultAt]:
     """Find placeholders that name a resource of the inventory, but not exactly one of its outputs."""
     for path in context.workload.references if context.provided else ():
         if path[0] == "resources" and path[1] in context.provided and len(path) != 3:
@@ -71,7 +71,7 @@ def _outputs(context: Context) -> Iterator[_Found]:
             yield path[:2], Fault(f"`${{{'.'.join(path)}}}` names no output of it", hint)
 
 
-def _volumes(context: Context) -> Iterator[_Found]:
+def _volumes(context: Context) -> Iterator[_FaultAt]:
     """Find the processes and jobs that would need a volume that only one pod can use."""
     single = {resource.name for resource in context.persistent if resource.resource_class != "shared"}
     for process in context.workload.processes:
@@ -85,7 +85,7 @@ def _place(process: Process) -> KeyPath:
     return "metadata", "slipway", process.key, process.name
 
 
-def _units(context: Context) -> Iterator[_Found]:
+def _units(context: Context) -> Iterator[_FaultAt]:
     """Find the amounts in score.yaml that lack their unit, unless the inventory replaces them."""
     for container in context.workload.containers:
         for kind, amounts, replaced in (("requests", container.requests, context.service.requests), ("limits", container.limits, context.service.limits)):
@@ -107,7 +107,7 @@ def _units_of_inventory(context: Context) -> Iterator[tuple[KeyPath, str]]:
     return ((path, f"slipway_services ({context.name}): {path_text(path)}: {fault}") for path, fault in found)
 
 
-def _missing_units(base: KeyPath, amounts: Mapping[str, Mapping[str, object]]) -> Iterator[_Found]:
+def _missing_units(base: KeyPath, amounts: Mapping[str, Mapping[str, object]]) -> Iterator[_FaultAt]:
     return (((*base, kind, name), fault) for kind in amounts for name, text in amounts[kind].items() if (fault := values.missing_unit(name, str(text))))
 
 
@@ -116,7 +116,7 @@ def _is_fatal(path: KeyPath) -> bool:
     return path[-2:] == ("limits", "memory")
 
 
-def _placed(workload: Workload, found: Sequence[_Found]) -> list[Problem]:
+def _placed(workload: Workload, found: Sequence[_FaultAt]) -> list[Problem]:
     """Give each fault its line. The file is read again, because the positions of all values of all services would take much memory."""
     text = text_in(Path(workload.file), SCORE) if found else None
     document = parse(text, workload.file)[0] if isinstance(text, str) else None

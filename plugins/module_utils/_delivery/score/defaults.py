@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.valu
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import disk, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.options import SETTINGS
 
-Found = tuple[KeyPath, Fault, bool]
+SettingFault = tuple[KeyPath, Fault, bool]
 """The keys of a value, its fault, and whether no pod would start with it. Otherwise it is valid, but probably not meant."""
 
 _OF_CONTAINERS = ("cpu", "memory", "ephemeral-storage")
@@ -46,7 +46,7 @@ _TEXTS: Mapping[str, Callable[[str], Fault | None]] = {
 }
 
 
-def faults(settings: Mapping[str, Any]) -> Iterator[Found]:
+def faults(settings: Mapping[str, Any]) -> Iterator[SettingFault]:
     for name, rule in _TEXTS.items():
         given = settings.get(name)
         for path, text in [((name, index), each) for index, each in enumerate(given)] if isinstance(given, list) else [((name,), given or None)]:
@@ -57,7 +57,7 @@ def faults(settings: Mapping[str, Any]) -> Iterator[Found]:
     yield from _above_limit(*(settings.get(kind, SETTINGS[kind]["default"]) for kind in ("requests", "limits")))
 
 
-def of_amounts(kind: str, amounts: Any) -> Iterator[Found]:
+def of_amounts(kind: str, amounts: Any) -> Iterator[SettingFault]:
     """Check ``requests``, ``limits`` or a ``quota``."""
     known = _OF_QUOTAS if kind == "quota" else _OF_CONTAINERS
     for name, text in _texts(amounts).items():
@@ -75,7 +75,7 @@ def of_amounts(kind: str, amounts: Any) -> Iterator[Found]:
             yield (kind, name), fault, unit == "memory" and kind != "requests"
 
 
-def _above_limit(requests: Any, limits: Any) -> Iterator[Found]:
+def _above_limit(requests: Any, limits: Any) -> Iterator[SettingFault]:
     """The API server refuses a LimitRange whose default request is above its default limit, and a pod that asks for devices without a limit."""
     most = _texts(limits)
     for name, text in _texts(requests).items():

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document, Mark, Place, parse_all, text_in
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document, Mark, SourcePosition, parse_all, text_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem, path_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import distance
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import INVENTORY
@@ -51,7 +51,7 @@ class Files:
         whole, twice = self.read(origin.file)
         if whole is None or isinstance(whole.data, str):  # INI, encrypted, or no file
             mark = Mark(origin.line, 1 if origin.line else 0)
-            return Document(self.shown(origin.file), {name: value}, {(): Place(mark, mark, None, False)}), []
+            return Document(self.shown(origin.file), {name: value}, {(): SourcePosition(mark, mark, None, False)}), []
         paths = _paths_of(name, whole)
         if not paths:
             return None

@@ -15,8 +15,8 @@ Command = Callable[[str], str]
 """The command that starts a playbook, by the playbook's name."""
 
 
-def closing(environment: Environment, command: Command, door: str) -> dict[str, Any]:
-    """``door``: the start of a daily command; "" if the project has no script for those."""
+def closing(environment: Environment, command: Command, cli_prefix: str) -> dict[str, Any]:
+    """``cli_prefix``: the start of a daily command; "" if the project has no script for those."""
     cluster, ingress = environment.cluster, environment.results.of("ingress")
     return {
         "versions": {
@@ -25,7 +25,7 @@ def closing(environment: Environment, command: Command, door: str) -> dict[str, 
         },
         "notes": [*environment.serving.get("notes", ()), *_pulled(environment), *filter(None, [cluster.get("note")]), *_notes(cluster, command)],
         "requests": _requests(environment),
-        "next_steps": _next_steps(environment, command, door),
+        "next_steps": _next_steps(environment, command, cli_prefix),
     }
 
 
@@ -57,13 +57,13 @@ def _requests(environment: Environment) -> dict[str, str]:
     return {name: shlex.join([*curl, service["url"]]) for name, service in services.items() if service.get("url")}
 
 
-def _next_steps(environment: Environment, command: Command, door: str) -> list[str]:
+def _next_steps(environment: Environment, command: Command, cli_prefix: str) -> list[str]:
     """Return the steps for every day first: a terminal shows the others only after a first release."""
-    released = list(environment.results.of("release").get("services", {})) if door else []
+    released = list(environment.results.of("release").get("services", {})) if cli_prefix else []
     sources = [] if environment.kept["all"] else [service.get("source", "") for service in environment.settings.slipway_services]
     return [
         *list(_requests(environment).values())[:1],
-        *(f"{door} logs {name}  # --help lists the other daily commands" for name in released[:1]),
+        *(f"{cli_prefix} logs {name}  # --help lists the other daily commands" for name in released[:1]),
         *_password(environment),
         f"{command('verify')}  # collect evidence that all of this works",
         *([] if environment.tree else [f"{command('rollback')}  # return to the previous release"]),

@@ -39,7 +39,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import OWNED
 
 
-def view(environment: Environment, run: Run, environ: Mapping[str, str], command: Command, door: str = "") -> dict[str, Any]:
+def view(environment: Environment, run: Run, environ: Mapping[str, str], command: Command, cli_prefix: str = "") -> dict[str, Any]:
     """Return plain data for templates. ``run``: the options of ``preflight``. Values from a role's result are empty until the role has run."""
     settings, saves_files = environment.settings, _saves_files(environment)
     return {
@@ -74,8 +74,8 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "certificate_sources": certificates.sources(environment),
         "owned": {kind: dict(environment.results.owned(kind)) for kind in OWNED},
         "parts": table.lines(("ROLE", "OWNS", "PART"), environment.results.parts()),
-        "closing": closing.closing(environment, command, door),
-        "door": door,
+        "closing": closing.closing(environment, command, cli_prefix),
+        "cli_prefix": cli_prefix,
         "run": _run(environment, run, environ),
     }
 

@@ -30,7 +30,7 @@ class Kept:
 
 
 @dataclass(frozen=True)
-class Found:
+class StoredResults:
     """The results by name, and a warning for each invalid file. ``unknown``: why results may be missing although the environment exists.
 
     ``elsewhere``: the folder of the embedded cluster's data, if another checkout has it. ``asleep``: since when the environment sleeps.
@@ -57,7 +57,7 @@ def keep(directory: Path, results: Mapping[str, Any], check_mode: bool = False) 
     return Kept(other)
 
 
-def find(directory: Path) -> Found:
+def find(directory: Path) -> StoredResults:
     """Read all results. Ignore damaged files, because the next run of the role writes them again."""
     results, warnings = {}, []
     for path in sorted(directory.glob("*.json")):
@@ -68,7 +68,7 @@ def find(directory: Path) -> Found:
             warnings.append(f"{path} is damaged and was ignored; the next run of its role writes it again ({type(error).__name__}: {error})")
         else:
             results[path.stem] = FORMAT.open(value, version, str(path))
-    return Found(results, tuple(warnings))
+    return StoredResults(results, tuple(warnings))
 
 
 def _content(path: Path) -> bytes:

@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.run 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results as kept
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import guest, state
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 
 
 @dataclass(frozen=True)
@@ -58,19 +58,19 @@ def _elsewhere(environment: str, aws: dict[str, Any], progress: Progress) -> lis
 
 
 def results(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Kept:
-    home = Home.of(params["home"]) if params["home"] and not check_mode else None
+    home = StateBackend.of(params["home"]) if params["home"] and not check_mode else None
     if params["state"] == "absent":
         return kept.Kept(state.forget(home) if home else [])
-    borrowed = guest.BORROWED if params["home"] and Home.of(params["home"]).host else ()
+    borrowed = guest.BORROWED if params["home"] and StateBackend.of(params["home"]).host else ()
     done = kept.keep(Path(params["directory"]), {name: value for name, value in params["values"].items() if name not in borrowed}, check_mode)
     return replace(done, warnings=state.save(home, done.names)) if home else done
 
 
-def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Found:
+def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.StoredResults:
     """Return stored results as data. ``include_vars`` would evaluate them as templates, although they may contain foreign text."""
     if not params["home"]:
         return kept.find(Path(params["directory"]))
-    home = Home.of(params["home"])
+    home = StateBackend.of(params["home"])
     fetched = state.fetch(home)
     if fetched.asleep and params["wake"]:
         raise Busy(f"{home.environment} is {printable(fetched.asleep)}, and this run does not wake it. Run this first: {params['wake']}", **NOT_YET)
@@ -81,7 +81,7 @@ def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
     return _as_guest(found, home) if home.host else replace(found, settings=guest.settings_of_host(found.results))
 
 
-def _as_guest(found: kept.Found, home: Home) -> kept.Found:
+def _as_guest(found: kept.StoredResults, home: StateBackend) -> kept.StoredResults:
     if borrowed := guest.borrowed(home.environment, kept.find(home.of_host().state_dir / "results").results):
         return replace(found, results=found.results | borrowed)
     absent = f"environment {home.environment} does not exist yet; to add it to the cluster of {home.host}, run: ./slipway {home.host} add-prod"

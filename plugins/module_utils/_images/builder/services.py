@@ -66,7 +66,7 @@ class Request:
 
 
 @dataclass(frozen=True)
-class Wanted:
+class ImageSpec:
     """A requested image: its source, its key, and its possible tags in order of preference. ``migration``: as in ``Image``."""
 
     service: Service
@@ -119,7 +119,7 @@ def ensure(request: Request) -> Result:
     return Result(images, built, {"before": "", "after": "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)})
 
 
-def _inspect(request: Request, service: Service) -> Wanted:
+def _inspect(request: Request, service: Service) -> ImageSpec:
     """Inspect the source of a service. Reject invalid ones before the first build starts."""
     check_repository(service.repository)
     if not (service.source / service.containerfile).is_file():
@@ -140,7 +140,7 @@ def _inspect(request: Request, service: Service) -> Wanted:
         # Use the digest only, so that the same base in another registry gives the same image.
         **{f"base {name}": _base_digest(request, name, value) for name, value in request.bases.items()},
     }
-    return Wanted(service, found, build_cache.key_of(inputs), _migration(service, found))
+    return ImageSpec(service, found, build_cache.key_of(inputs), _migration(service, found))
 
 
 def _migration(service: Service, found: source.Source) -> str:
@@ -170,7 +170,7 @@ def _pinned(name: str, text: str) -> Reference:
     return reference
 
 
-def _ensure_one(request: Request, wanted: Wanted) -> tuple[Image, bool]:
+def _ensure_one(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
     """Return the image, and whether it had to be built."""
     repository = wanted.service.repository
     try:
@@ -194,7 +194,7 @@ def _ensure_one(request: Request, wanted: Wanted) -> tuple[Image, bool]:
         return _build_and_push(request, wanted, tag, folder), True
 
 
-def _find(registry: Registry, wanted: Wanted) -> tuple[Manifest | None, str]:
+def _find(registry: Registry, wanted: ImageSpec) -> tuple[Manifest | None, str]:
     """Return the image with the wanted key and its tag, or None and the first free tag."""
     free = ""
     for tag in wanted.tags:
@@ -208,7 +208,7 @@ def _find(registry: Registry, wanted: Wanted) -> tuple[Manifest | None, str]:
     return None, free
 
 
-def _build_and_push(request: Request, wanted: Wanted, tag: str, folder: Path) -> Image:
+def _build_and_push(request: Request, wanted: ImageSpec, tag: str, folder: Path) -> Image:
     repository, registry = wanted.service.repository, request.registry
     base_layers, origins = _base_layers(request)
     recipe = buildah.Recipe(
@@ -256,7 +256,7 @@ def _base_layers(request: Request) -> tuple[dict[str, Descriptor], dict[Digest, 
     return layers, origins
 
 
-def _annotations(request: Request, wanted: Wanted) -> dict[str, str]:
+def _annotations(request: Request, wanted: ImageSpec) -> dict[str, str]:
     """Return the annotations of the image (OCI image specification 1.1, "Pre-Defined Annotation Keys")."""
     runtime = request.bases.get("RUNTIME_BASE", "")
     base = _pinned("RUNTIME_BASE", runtime) if runtime else None
@@ -274,12 +274,12 @@ def _annotations(request: Request, wanted: Wanted) -> dict[str, str]:
     return {name: value for name, value in values.items() if value}
 
 
-def _revision(wanted: Wanted) -> str:
+def _revision(wanted: ImageSpec) -> str:
     revision = wanted.source.revision
     return f"{revision}-dirty" if revision and wanted.source.dirty else revision
 
 
-def _image(request: Request, wanted: Wanted, tag: str, digest: Digest | None, listed: str = "") -> Image:
+def _image(request: Request, wanted: ImageSpec, tag: str, digest: Digest | None, listed: str = "") -> Image:
     known = digest or UNKNOWN
     reference = Reference(request.registry.host, wanted.service.repository, digest=known)
     return Image(str(reference), tag, str(known), _revision(wanted), wanted.source.dirty, listed, wanted.migration)

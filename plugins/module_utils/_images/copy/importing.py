@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Connect, Registries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Keychain, default_files
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.mirrors import Place, places
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.mirrors import PullSource, places
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import lockfile, model
@@ -91,7 +91,7 @@ def request(
     for value in params["images"]:
         name = Reference.familiar(value["image"])
         copied = params["copied_from"] and Reference.parse(f"{params['copied_from']}/{value['repository']}")
-        found = [Place(replace(copied, tag=name.tag))] if copied else places(name, registries_conf)
+        found = [PullSource(replace(copied, tag=name.tag))] if copied else places(name, registries_conf)
         insecure |= {place.image.registry for place in found if place.insecure}
         copy = Reference.parse(f"{params['registry']}/{value['repository']}")
         images.append(Image(name, tuple(place.image for place in found), copy, tuple(value["services"]), value.get("digest") or ""))

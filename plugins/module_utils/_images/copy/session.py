@@ -62,7 +62,7 @@ class _Counting:
 
 
 @dataclass
-class Place:
+class RepositoryCache:
     """Known facts about a repository. ``blobs``: existing blobs; ``empty``: it has no others; ``new``: the registry says that it does not exist.
 
     ``tags``: tags of attachments that this call sets. ``hidden``: in check mode, it is either missing or closed to the credential.
@@ -81,7 +81,7 @@ class Session:
     def __init__(self, access: Access, clock: Callable[[], float] = time.monotonic, sleep: Callable[[float], None] = time.sleep) -> None:
         self.registry = Registries(access, clock, sleep, partial(_Counting, self._count))
         self.requests = 0
-        self._places: dict[tuple[str, str], Place] = {}
+        self._places: dict[tuple[str, str], RepositoryCache] = {}
         self._tags: dict[tuple[str, str, int], Future[frozenset[str] | None]] = {}
         self._first: dict[str, threading.Lock] = {}
         self._lock = threading.Lock()
@@ -106,9 +106,9 @@ class Session:
             if tally is not None:
                 tally.requests += 1
 
-    def place(self, host: str, repository: str) -> Place:
+    def place(self, host: str, repository: str) -> RepositoryCache:
         with self._lock:
-            return self._places.setdefault((host, repository), Place())
+            return self._places.setdefault((host, repository), RepositoryCache())
 
     def each(self, work: Callable[[_A], _B], items: Sequence[_A]) -> list[_B]:
         """Apply ``work`` to all items in parallel, in the workers. A worker must not call this."""

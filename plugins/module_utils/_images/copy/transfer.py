@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import LACKING, Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Done
-from ansible_collections.slipway.platform.plugins.module_utils._images.copy.session import Place, Session
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.session import RepositoryCache, Session
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.tree import Node, rising
 
 _UNKNOWN = ("MANIFEST_BLOB_UNKNOWN", "BLOB_UNKNOWN")
@@ -46,7 +46,7 @@ class Transfer:
         return self.source is self.destination
 
     @property
-    def place(self) -> Place:
+    def place(self) -> RepositoryCache:
         return self.session.place(self.destination.host, self.repository)
 
     @property

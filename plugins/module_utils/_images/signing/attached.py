@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import bundle, discovery, dsse
-from ansible_collections.slipway.platform.plugins.module_utils._images.signing.discovery import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.discovery import Problem, SignatureArtifact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Opened, Signer, Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import (
     IMAGE_SIGNATURE,
@@ -120,7 +120,7 @@ def _bundle(data: bytes, trust: Trust) -> Opened | None:
     return None if claimed_type(value.envelope.payload) == IMAGE_SIGNATURE else bundle.open_bundle(value, trust)
 
 
-def _judge(one: Found, digest: Digest, opened: Callable[[bytes], Opened | None]) -> Signed | None:
+def _judge(one: SignatureArtifact, digest: Digest, opened: Callable[[bytes], Opened | None]) -> Signed | None:
     if one.unreadable:
         return Signed(None, "", one.reference, one.unreadable, "unreadable")
     try:

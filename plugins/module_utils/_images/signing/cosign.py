@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import bundle, discovery, simple, tagged
-from ansible_collections.slipway.platform.plugins.module_utils._images.signing.discovery import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.discovery import Problem, SignatureArtifact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust, decode64
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.simple import Claim
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import IMAGE_SIGNATURE, PAYLOAD_TYPE, Statement, Subject, claimed_type
@@ -85,7 +85,7 @@ def add(registry: Registry, repository: str, subject: Descriptor, signer: Signer
         tagged.add(registry, repository, discovery.tag(subject.digest, "sig"), payload, signer.sign(payload))
 
 
-def _judge_bundle(one: Found, digest: Digest, trust: Trust, names: Collection[str]) -> Signature | None:
+def _judge_bundle(one: SignatureArtifact, digest: Digest, trust: Trust, names: Collection[str]) -> Signature | None:
     try:
         if one.unreadable:
             return Signature("", BUNDLE, one.unreadable, "unreadable", one.reference)
@@ -101,7 +101,7 @@ def _judge_bundle(one: Found, digest: Digest, trust: Trust, names: Collection[st
     return Signature(opened.signer, BUNDLE, reference=one.reference)
 
 
-def _judge_layer(one: Found, digest: Digest, trust: Trust, names: Collection[str]) -> Signature:
+def _judge_layer(one: SignatureArtifact, digest: Digest, trust: Trust, names: Collection[str]) -> Signature:
     try:
         if one.unreadable:
             return Signature("", TAG, one.unreadable, "unreadable", one.reference)

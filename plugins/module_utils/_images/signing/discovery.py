@@ -30,7 +30,7 @@ _UNKNOWN = (None, "", names.EMPTY, names.CONFIG)
 
 
 @dataclass(frozen=True)
-class Found:
+class SignatureArtifact:
     """An attachment: its bytes, or the reason why they can't be read. ``reference``: registry/repository@digest, for messages."""
 
     reference: str
@@ -56,7 +56,7 @@ class Problem:
         return cls(code, error.message)
 
 
-def bundles(registry: Registry, repository: str, digest: Digest, wanted: Callable[[str], bool]) -> list[Found]:
+def bundles(registry: Registry, repository: str, digest: Digest, wanted: Callable[[str], bool]) -> list[SignatureArtifact]:
     """Return the bundles of an image whose predicate type is ``wanted``, and those whose type the registry does not list."""
     listed = [d for d in referrers.referrers(registry, repository, digest) if may_be_bundle(d) and _is_wanted(d, wanted)]
     _limit(listed, repository, digest)
@@ -64,7 +64,7 @@ def bundles(registry: Registry, repository: str, digest: Digest, wanted: Callabl
         return [found for found in pool.map(lambda one: bundle_of(registry, repository, one), listed) if found]
 
 
-def layers(registry: Registry, repository: str, digest: Digest, suffix: str, media_type: str) -> list[Found]:
+def layers(registry: Registry, repository: str, digest: Digest, suffix: str, media_type: str) -> list[SignatureArtifact]:
     """Return the layers with this media type in the manifest tagged ``sha256-<hex>.<suffix>``."""
     manifest = registry.find(repository, tag(digest, suffix))
     if manifest is None:
@@ -73,7 +73,7 @@ def layers(registry: Registry, repository: str, digest: Digest, suffix: str, med
     try:
         listed = [Descriptor.from_json(layer) for layer in manifest.json.get("layers") or [] if layer.get("mediaType") == media_type]
     except (ValueError, KeyError, TypeError, AttributeError, InvalidInput) as error:
-        return [Found(where, unreadable=f"its manifest is invalid: {error}")]
+        return [SignatureArtifact(where, unreadable=f"its manifest is invalid: {error}")]
     _limit(listed, repository, digest)
     # If several keys sign the same claim, the manifest has several layers with the same content.
     contents = _contents(registry, repository, {layer.digest: layer for layer in listed}.values())
@@ -93,20 +93,20 @@ def _is_wanted(listed: Descriptor, wanted: Callable[[str], bool]) -> bool:
     return predicate_type is None or wanted(predicate_type)
 
 
-def bundle_of(registry: Registry, repository: str, listed: Descriptor) -> Found | None:
+def bundle_of(registry: Registry, repository: str, listed: Descriptor) -> SignatureArtifact | None:
     """Fetch the bundle behind an entry of the referrers list. Return None if the entry is no bundle."""
     where = f"{registry.host}/{repository}@{listed.digest}"
     try:
         manifest = registry.manifest(repository, str(listed.digest)).json
         inside = [Descriptor.from_json(layer) for layer in manifest.get("layers") or []]
     except SlipwayError as error:
-        return Found(where, unreadable=error.message)
+        return SignatureArtifact(where, unreadable=error.message)
     except (ValueError, KeyError, TypeError, AttributeError) as error:
-        return Found(where, unreadable=f"its manifest is invalid: {error}")
+        return SignatureArtifact(where, unreadable=f"its manifest is invalid: {error}")
     if not any(layer.media_type.startswith(TYPES) for layer in inside):
         return None
     if len(inside) != 1:
-        return Found(where, unreadable=f"it has {len(inside)} layers; a bundle has one")
+        return SignatureArtifact(where, unreadable=f"it has {len(inside)} layers; a bundle has one")
     return _found(where, _content(registry, repository, inside[0]), manifest.get("annotations") or {})
 
 
@@ -128,8 +128,10 @@ def _content(registry: Registry, repository: str, descriptor: Descriptor) -> byt
     return output.getvalue()
 
 
-def _found(where: str, content: bytes | str, annotations: Mapping[str, Any]) -> Found:
-    return Found(where, content, annotations) if isinstance(content, bytes) else Found(where, annotations=annotations, unreadable=content)
+def _found(where: str, content: bytes | str, annotations: Mapping[str, Any]) -> SignatureArtifact:
+    return (
+        SignatureArtifact(where, content, annotations) if isinstance(content, bytes) else SignatureArtifact(where, annotations=annotations, unreadable=content)
+    )
 
 
 def _limit(listed: Sequence[object], repository: str, digest: Digest) -> None:

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.external_d
 
 
 @dataclass(frozen=True)
-class Found:
+class DnsDiscovery:
     """``found``: the team's instance that serves the environment; "" if it needs its own. ``unfit``: other instances, each with the reason."""
 
     registry: dict[str, str]
@@ -28,10 +28,10 @@ class Found:
     changed: bool = False
 
 
-def external_dns_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Found:
+def external_dns_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> DnsDiscovery:
     kubeconfig = params["kubeconfig"]
     if not kubeconfig or (check_mode and not Path(kubeconfig).exists()):
-        return Found(asdict(Registry(params["owner"])))
+        return DnsDiscovery(asdict(Registry(params["owner"])))
     client = Client(connect(Path(kubeconfig)))
     there = list(instances.running(client.find(BUILT_IN["apps", "v1", "Deployment"]))) if params["search"] else []
     # The environment's own instance has the records already, so it stays when a team installs another.
@@ -40,8 +40,8 @@ def external_dns_info(params: dict[str, Any], check_mode: bool, progress: Progre
     unfit = {each.name: reason for each in teams if (reason := each.obstacle(routes))}
     for each in teams:
         if each.name not in unfit:
-            return Found(asdict(each.registry), each.name, unfit, _warnings(each))
-    return Found(asdict(Registry(params["owner"] or _owner(client, params["environment"]))), unfit=unfit)
+            return DnsDiscovery(asdict(each.registry), each.name, unfit, _warnings(each))
+    return DnsDiscovery(asdict(Registry(params["owner"] or _owner(client, params["environment"]))), unfit=unfit)
 
 
 def _owner(client: Client, environment: str) -> str:

@@ -22,7 +22,7 @@ COOKIE = ("HTTPRouteResponseHeaderModification", "HTTPRouteBackendRequestHeaderM
 
 
 @dataclass(frozen=True)
-class Wanted:
+class GatewaySpec:
     """``pod_labels``: empty if the pods are to be found. ``https_port``: 0 for that of the listener."""
 
     name: str
@@ -35,7 +35,7 @@ class Wanted:
     features: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, given: Mapping[str, Any]) -> Wanted:
+    def of(cls, given: Mapping[str, Any]) -> GatewaySpec:
         pods = given.get("pods") or {}
         return cls(
             given["name"],

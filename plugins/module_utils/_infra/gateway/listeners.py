@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
-from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec
 
 HTTPS = "HTTPS"
 Namespaces = Mapping[str, Mapping[str, str]]
@@ -46,7 +46,7 @@ def obstacle(listeners: Sequence[Listener], host: str, namespace: str) -> str:
     return f"the listener {found.name}, which gets {host}, {reason}" if (reason := found.obstacles.get(namespace)) else ""
 
 
-def choose(gateway: Object, wanted: Wanted, namespaces: Namespaces, hosts: Sequence[tuple[str, str]]) -> tuple[list[Listener], list[str]]:
+def choose(gateway: Object, wanted: GatewaySpec, namespaces: Namespaces, hosts: Sequence[tuple[str, str]]) -> tuple[list[Listener], list[str]]:
     """Return the listeners of the port that serves the most ``hosts`` (each with its namespace), and the reasons why it does not serve the others."""
     every = [_read(gateway, each, namespaces) for each in gateway["spec"]["listeners"]]
     named = next((each for each in every if each.name == wanted.listener), None)

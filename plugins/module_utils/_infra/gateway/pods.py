@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
-from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec
 
 TRAEFIK = "traefik.io/gateway-controller"
 _ENVOY, _OWNING = "gateway.envoyproxy.io/gatewayclass-controller", "gateway.envoyproxy.io/owning-gateway"
@@ -25,7 +25,7 @@ class Pods:
     service_accounts: Sequence[str] = ()
 
 
-def find(client: Client, wanted: Wanted, controller: str, class_name: str, closed: Collection[str]) -> Pods:
+def find(client: Client, wanted: GatewaySpec, controller: str, class_name: str, closed: Collection[str]) -> Pods:
     """Return the pods, or raise ``InvalidInput``. ``closed``: the namespaces in which Slipway denies all other connections."""
     if wanted.cidrs:
         return Pods(wanted.namespace)
@@ -42,7 +42,7 @@ def find(client: Client, wanted: Wanted, controller: str, class_name: str, close
     raise InvalidInput(f"its pods were not found, so the network policies can't admit them; {_NAME_THEM}")
 
 
-def _places(wanted: Wanted, controller: str, class_name: str) -> Iterator[tuple[str | None, Mapping[str, str]]]:
+def _places(wanted: GatewaySpec, controller: str, class_name: str) -> Iterator[tuple[str | None, Mapping[str, str]]]:
     """Yield namespace and labels, the most certain first. None stands for all namespaces."""
     if wanted.pod_labels:
         yield wanted.pod_namespace, wanted.pod_labels

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature, listeners, pods
-from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, Wanted, mistakes
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec, mistakes
 
 _GROUP = "gateway.networking.k8s.io"
 _CLASS = Kind(_GROUP, "v1", "GatewayClass", "gatewayclasses", False)
@@ -41,7 +41,7 @@ def gateway_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
     params = plain(params, "options")
     if wrong := list(mistakes(params["gateway"])):
         raise InvalidInput("\n".join(wrong))
-    wanted, kubeconfig = Wanted.of(params["gateway"]), Path(params["kubeconfig"])
+    wanted, kubeconfig = GatewaySpec.of(params["gateway"]), Path(params["kubeconfig"])
     if check_mode and not kubeconfig.is_file():  # a preview must not refuse what the gateway may well do
         done = Result(
             _described(wanted, {}, "", [], pods.Pods(wanted.pod_namespace, wanted.pod_labels), wanted.features or feature.ALL),
@@ -54,7 +54,7 @@ def gateway_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
     return Result(done.found | {"ca_file": params["gateway"]["ca_file"] or "", "ignore": params["gateway"]["ignore"] or []}, done.warnings)
 
 
-def read(client: Client, wanted: Wanted, routes: Sequence[Route]) -> Result:
+def read(client: Client, wanted: GatewaySpec, routes: Sequence[Route]) -> Result:
     """Describe the gateway. Raise ``InvalidInput`` with every reason why it can't serve the routes."""
     gateway = client.get(_GATEWAY, wanted.namespace, wanted.name) or _absent(client, wanted)
     warnings: list[str] = []
@@ -81,18 +81,18 @@ def read(client: Client, wanted: Wanted, routes: Sequence[Route]) -> Result:
     return Result(_described(wanted, gateway, controller, chosen, senders, features) | {"sections": sections}, warnings)
 
 
-def _left_behind(client: Client, wanted: Wanted, namespace: str) -> Iterator[str]:
+def _left_behind(client: Client, wanted: GatewaySpec, namespace: str) -> Iterator[str]:
     with suppress(Denied):  # then this user did not create it either
         live = client.get(_GATEWAY, namespace, "gateway") if namespace and (namespace, "gateway") != (wanted.namespace, wanted.name) else None
         if live and (live["metadata"].get("labels") or {}).get(PART_OF) == ApplySet("gateway", namespace).id:
             yield f"Slipway's own gateway still runs in the namespace {namespace}; remove it when no rollback needs it any more (docs/your-own-gateway.md)"
 
 
-def _refuse(wanted: Wanted, obstacles: Sequence[str]) -> NoReturn:
+def _refuse(wanted: GatewaySpec, obstacles: Sequence[str]) -> NoReturn:
     raise InvalidInput("\n- ".join([f"{wanted} ({SETTING}) can't serve this environment:", *obstacles]), obstacles=list(obstacles))
 
 
-def _absent(client: Client, wanted: Wanted) -> NoReturn:
+def _absent(client: Client, wanted: GatewaySpec) -> NoReturn:
     try:
         names = sorted(f"{each['metadata']['namespace']}/{each['metadata']['name']}" for each in client.find(_GATEWAY, optional=True))
         others = f" (the cluster has: {', '.join(names[:10]) or 'none'})"
@@ -110,7 +110,7 @@ def _class(client: Client, name: str, warnings: list[str]) -> Object:
         return {}
 
 
-def _features(kind: Object, name: str, wanted: Wanted, warnings: list[str]) -> Sequence[str]:
+def _features(kind: Object, name: str, wanted: GatewaySpec, warnings: list[str]) -> Sequence[str]:
     """Return the features of a class, or else those of the inventory; none if they are unknown. Before v1.2 of the API, the items were texts."""
     listed = [each if isinstance(each, str) else each["name"] for each in (kind.get("status") or {}).get("supportedFeatures") or ()]
     if not listed and not wanted.features:
@@ -129,7 +129,7 @@ def _labels(client: Client, namespace: str) -> dict[str, str]:
     return {**(live["metadata"].get("labels") or {}), "kubernetes.io/metadata.name": namespace}
 
 
-def _taken(client: Client, wanted: Wanted, chosen: Sequence[listeners.Listener], routes: Sequence[Route]) -> Iterator[str]:
+def _taken(client: Client, wanted: GatewaySpec, chosen: Sequence[listeners.Listener], routes: Sequence[Route]) -> Iterator[str]:
     """Yield the addresses that a route of another namespace has. A gateway accepts both routes, and silently prefers the older one."""
     live = sorted(client.find(_ROUTE, optional=True), key=lambda each: (each["metadata"].get("creationTimestamp", ""), each["metadata"]["namespace"]))
     for route in routes:
@@ -139,7 +139,7 @@ def _taken(client: Client, wanted: Wanted, chosen: Sequence[listeners.Listener],
             yield f"the HTTPRoute {first['namespace']}/{first['name']} has {route['host']}{route['path']} already; remove it, or choose another host"
 
 
-def _attached(live: Object, wanted: Wanted, listener: listeners.Listener) -> bool:
+def _attached(live: Object, wanted: GatewaySpec, listener: listeners.Listener) -> bool:
     """Tell whether the gateway has accepted a route for this listener."""
     return any(
         (parent.get("namespace") or live["metadata"]["namespace"], parent["name"]) == (wanted.namespace, wanted.name)
@@ -159,7 +159,7 @@ def _leads(live: Object, route: Route) -> bool:
 
 
 def _described(
-    wanted: Wanted, gateway: Object, controller: str, chosen: Sequence[listeners.Listener], senders: pods.Pods, features: Sequence[str]
+    wanted: GatewaySpec, gateway: Object, controller: str, chosen: Sequence[listeners.Listener], senders: pods.Pods, features: Sequence[str]
 ) -> dict[str, Any]:
     # The listeners of Traefik have the ports of its pods, and those of the others the ports of their Services.
     direct = chosen and chosen[0].protocol != "HTTP" and controller != pods.TRAEFIK

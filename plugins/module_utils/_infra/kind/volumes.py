@@ -38,7 +38,7 @@ class Release:
 
 
 @dataclass(frozen=True)
-class Found:
+class ProvisionerDrift:
     """The work to do, and its description. ``outdated``: names of Deployments. ``storage_class``: the object that replaces the class, or None."""
 
     differences: tuple[str, ...] = ()
@@ -46,10 +46,10 @@ class Found:
     storage_class: Mapping[str, Any] | None = None
 
 
-def look(engine: Engine, controller: str, wanted: Mapping[str, Release]) -> Found:
+def look(engine: Engine, controller: str, wanted: Mapping[str, Release]) -> ProvisionerDrift:
     """Compare the cluster with the ``wanted`` Deployments. Raise ``CommandFailed`` if the API does not answer."""
     if not wanted:
-        return Found()
+        return ProvisionerDrift()
     items = read_json(engine.kubectl(controller, "reading the programs for volumes from the API", _LOOK), "the output of kubectl")["items"]
     images = {item["metadata"]["name"]: item["spec"]["template"]["spec"]["containers"][0]["image"] for item in items if item["kind"] == "Deployment"}
     classes = {item["metadata"]["name"]: item for item in items if item["kind"] == "StorageClass"}
@@ -57,8 +57,8 @@ def look(engine: Engine, controller: str, wanted: Mapping[str, Release]) -> Foun
     lines = tuple(f"{_TITLES[name]} is {images.get(name, 'missing')} instead of {wanted[name].image}" for name in outdated)
     provider = classes.get(CLASS, {}).get("provisioner")
     if PROVISIONER not in wanted or provider not in (None, _LOCAL_PATH):
-        return Found(lines, outdated)
-    return Found((*lines, f"the storage class {CLASS} belongs to {provider or 'nobody'} instead of {_OURS}"), outdated, _storage_class(classes))
+        return ProvisionerDrift(lines, outdated)
+    return ProvisionerDrift((*lines, f"the storage class {CLASS} belongs to {provider or 'nobody'} instead of {_OURS}"), outdated, _storage_class(classes))
 
 
 def _storage_class(classes: Mapping[str, Any]) -> dict[str, Any]:
@@ -74,7 +74,7 @@ def _storage_class(classes: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def update(engine: Engine, controller: str, wanted: Mapping[str, Release], found: Found) -> None:
+def update(engine: Engine, controller: str, wanted: Mapping[str, Release], found: ProvisionerDrift) -> None:
     """Replace the outdated programs, which run on the control plane's node. Volumes in use are not touched."""
     for name in found.outdated:
         release = wanted[name]

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.kubeconfig import program_of
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 
 _FILES = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
 """Keys whose paths count from the kubeconfig's folder."""
@@ -29,7 +29,7 @@ class Written:
     changed: bool
 
 
-def write(home: Home, path: Path, check_mode: bool) -> Written:
+def write(home: StateBackend, path: Path, check_mode: bool) -> Written:
     """Raise ``Conflict`` rather than replace a file that has anything else, such as ~/.kube/config."""
     context = f"slipway/{home.environment}"
     if not home.kubeconfig.exists():

@@ -21,7 +21,7 @@ _ATTEMPTS = 2  # somebody may be waiting for a rollback
 
 
 @dataclass(frozen=True)
-class Home:
+class StateBackend:
     """The option ``home`` (doc_fragments/home.py)."""
 
     environment: str
@@ -38,10 +38,10 @@ class Home:
     paths: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
-    def of(cls, option: Mapping[str, Any]) -> Home:
+    def of(cls, option: Mapping[str, Any]) -> StateBackend:
         return cls(**{**option, "kubeconfig": Path(option["kubeconfig"]), "state_dir": Path(option["state_dir"])})
 
-    def of_host(self) -> Home:
+    def of_host(self) -> StateBackend:
         """Return the home of the environment whose embedded cluster this one uses. The kubeconfig lies in its state folder."""
         return replace(self, environment=self.host, state_dir=self.kubeconfig.parent, services_namespace="", host="", lease="")
 

@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored as _stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json, read_json_file
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Document, Store
 
 GROUP = "files"
@@ -49,22 +49,22 @@ class Synced:
     known: bool = False
 
 
-def fetch(home: Home, store: Store) -> Synced:
+def fetch(home: StateBackend, store: Store) -> Synced:
     """Bring the cache up to date, and write nothing to the cluster."""
     return _sync(home, store, lambda _there: False)
 
 
-def take_over(home: Home, store: Store) -> Synced:
+def take_over(home: StateBackend, store: Store) -> Synced:
     """Also store the units that the cluster lacks: an earlier release of Slipway kept them on one machine."""
     return _sync(home, store, lambda there: there is None)
 
 
-def save(home: Home, store: Store, results: Collection[str]) -> Synced:
+def save(home: StateBackend, store: Store, results: Collection[str]) -> Synced:
     """Also store the units that this machine changed. ``results``: those that this run has just made, which are the newest in any case."""
     return _sync(home, store, lambda _there: True, [f"results/{name}.json" for name in results])
 
 
-def put(home: Home, units: Mapping[str, bytes]) -> list[str]:
+def put(home: StateBackend, units: Mapping[str, bytes]) -> list[str]:
     """Write saved documents into the cache, from which the run's next ``save`` stores them. Return warnings."""
     mine, warnings = _units(home), []
     for name, content in ((name, content) for name, content in units.items() if _UNIT.fullmatch(name)):
@@ -81,7 +81,7 @@ def results_in(units: Mapping[str, bytes]) -> dict[str, Any]:
     return {name: value for each in found for name, value in each.items()}
 
 
-def _sync(home: Home, store: Store, stores: Callable[[Document | None], bool], newest: Collection[str] = ()) -> Synced:
+def _sync(home: StateBackend, store: Store, stores: Callable[[Document | None], bool], newest: Collection[str] = ()) -> Synced:
     documents = {each.name: each for each in store.read(GROUP) if _UNIT.fullmatch(each.name)}
     mine, before = _units(home), _agreed(home)
     agreed, done = dict(before), Synced(known=bool(documents))
@@ -108,7 +108,7 @@ def _sync(home: Home, store: Store, stores: Callable[[Document | None], bool], n
     return done
 
 
-def _units(home: Home) -> dict[str, Unit]:
+def _units(home: StateBackend) -> dict[str, Unit]:
     """Read the units of this machine. A damaged result counts as missing."""
     root, units = home.state_dir, {}
     places = sorted(((path.rstrip("/"), name) for name, path in _places(home).items() if path.startswith("/") and path != "/"), reverse=True)
@@ -141,7 +141,7 @@ def _open(document: Document) -> Unit:
     return files
 
 
-def _replace(home: Home, here: Unit, there: Unit) -> None:
+def _replace(home: StateBackend, here: Unit, there: Unit) -> None:
     _files.make_state_folder(home.state_dir)
     places = _places(home)
     for name, file in there.items():
@@ -155,7 +155,7 @@ def _replace(home: Home, here: Unit, there: Unit) -> None:
         (home.state_dir / name).unlink(missing_ok=True)
 
 
-def _put_aside(home: Home, name: str, unit: Unit) -> Path:
+def _put_aside(home: StateBackend, name: str, unit: Unit) -> Path:
     folder = home.state_dir / f"{name}.replaced-{_digest(unit)[:8]}"
     for each in unit:
         copy = folder / Path(each).relative_to(name)
@@ -164,7 +164,7 @@ def _put_aside(home: Home, name: str, unit: Unit) -> Path:
     return folder
 
 
-def _agreed(home: Home) -> dict[str, str]:
+def _agreed(home: StateBackend) -> dict[str, str]:
     try:
         return dict(read_json_file(home.state_dir / "shared.json", KEPT))
     except (OSError, ValueError, TypeError):
@@ -178,7 +178,7 @@ def _digest(unit: Unit) -> str:
 # -- Results name files, whose paths differ between machines. The cluster has them as <setting>/rest.
 
 
-def _places(home: Home) -> Mapping[str, str]:
+def _places(home: StateBackend) -> Mapping[str, str]:
     return {**home.paths, "slipway_state_dir": str(home.state_dir)}
 
 

@@ -50,7 +50,7 @@ def named_services(project: Path, known: Mapping[str, Path], environment: str) -
 
 
 @dataclass
-class Place:
+class EnvironmentSession:
     """``confirm``: the answer from the command line. ``progress``: a task gives its own, since it must not write to standard error."""
 
     project: Path
@@ -124,10 +124,10 @@ class Place:
     def _fetch(self) -> str:
         """Fetch the kubeconfig and the results as a playbook does. Return the reason if that fails."""
         from ansible_collections.slipway.platform.plugins.module_utils._infra.state import state
-        from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+        from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 
         home = self.note.home | {key: self.project / self.note.home[key] for key in ("kubeconfig", "state_dir")}
-        return state.fetch(Home.of(home | ({"kubeconfig": self.kubeconfig} if os.environ.get(OWN_KUBECONFIG) else {}))).unknown
+        return state.fetch(StateBackend.of(home | ({"kubeconfig": self.kubeconfig} if os.environ.get(OWN_KUBECONFIG) else {}))).unknown
 
 
 def _typed(question: str) -> str:

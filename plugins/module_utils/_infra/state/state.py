@@ -10,14 +10,14 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, LeaseLost, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 
 _OUTLIVE_TEARDOWN = ("ledger", "services", confirmation.GROUP)
 
 
 @dataclass(frozen=True)
 class Fetched:
-    """See ``_environment.run.results.Found``."""
+    """See ``_environment.run.results.StoredResults``."""
 
     unknown: str = ""
     warnings: tuple[str, ...] = ()
@@ -25,7 +25,7 @@ class Fetched:
     asleep: str = ""
 
 
-def fetch(home: Home) -> Fetched:
+def fetch(home: StateBackend) -> Fetched:
     """Bring the cache up to date. A cluster that can't be asked is no error yet: the run may repair it, or not need it."""
     try:
         home.find()
@@ -51,7 +51,7 @@ def fetch(home: Home) -> Fetched:
     return Fetched(earlier if released else "", tuple(synced.warnings), elsewhere, asleep)
 
 
-def save(home: Home, results: Collection[str]) -> tuple[str, ...]:
+def save(home: StateBackend, results: Collection[str]) -> tuple[str, ...]:
     """Store this machine's changes, and return warnings. Only a run without the Lease goes on if that fails; the next run here repeats it."""
     try:
         store = home.store()
@@ -63,7 +63,7 @@ def save(home: Home, results: Collection[str]) -> tuple[str, ...]:
         return () if home.provider == "kind" else (alone,)
 
 
-def forget(home: Home) -> list[str]:
+def forget(home: StateBackend) -> list[str]:
     """Remove the documents of an environment that is torn down, and return their names."""
     store = home.store()
     if store is None:
@@ -73,7 +73,7 @@ def forget(home: Home) -> list[str]:
     return [each.name for each in gone]
 
 
-def _out_of_reach(home: Home, error: SlipwayError, elsewhere: str = "") -> Fetched:
+def _out_of_reach(home: StateBackend, error: SlipwayError, elsewhere: str = "") -> Fetched:
     unknown = f"the results of {home.environment} can't be read from its cluster: {error.message}"
     # An embedded cluster stops with its machine, and the next run starts it.
     cached = home.provider != "kind" and any(home.state_dir.glob("results/*.json"))

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.fence impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import access, cache, confirmation, keeper, sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import lease as leases
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
@@ -92,26 +92,26 @@ def caller(by: str = "") -> str:
     return f"{by or _user()} ({_place(os.environ)})"
 
 
-def _home(params: Mapping[str, Any]) -> Home:
+def _home(params: Mapping[str, Any]) -> StateBackend:
     if not params["home"]:
         raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
-    return Home.of(params["home"])
+    return StateBackend.of(params["home"])
 
 
-def _lease(home: Home, store: Store | None) -> leases.Lease:
+def _lease(home: StateBackend, store: Store | None) -> leases.Lease:
     if store is None:
         raise Unreachable(f"{home.kubeconfig} is missing")
     return leases.Lease(store.client, home.namespace, f"slipway-{home.lease or home.environment}", Clock())
 
 
-def changing(home: Home, store: Store | None) -> str:
+def changing(home: StateBackend, store: Store | None) -> str:
     """Describe the run that has the Lease now; "" if none has."""
     found = _lease(home, store)
     seen = found.read()
     return leases.describe(seen) if seen and leases.holder(seen) and not leases.expired(seen, found.clock.now()) else ""
 
 
-def _look(home: Home, store: Store, progress: Progress) -> Held:
+def _look(home: StateBackend, store: Store, progress: Progress) -> Held:
     lines = confirmation.recorded(store)[-_SHOWN_CHANGES:] + leases.takeovers(store)[-_SHOWN_TAKEOVERS:]
     if run := changing(home, store):
         lines.append(f"a run is changing the environment, and has its Lease: {run}")
@@ -120,7 +120,7 @@ def _look(home: Home, store: Store, progress: Progress) -> Held:
     return Held(lines=lines)
 
 
-def _hold(home: Home, store: Store, params: Mapping[str, Any], fence: Fence, progress: Progress) -> Held:
+def _hold(home: StateBackend, store: Store, params: Mapping[str, Any], fence: Fence, progress: Progress) -> Held:
     wanted = _lease(home, store)
     run = leases.Run(secrets.token_hex(8), caller(params["by"]), f"{params['purpose'] or 'a run'} in {home.environment}")
     taken = ""

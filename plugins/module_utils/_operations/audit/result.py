@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.credentials import without_login
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import HOLDS, Answer, State
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 
 FORMAT = stored.Format("audit")
 _SHOWN = 30  # faults of an item in the terminal
@@ -44,7 +44,7 @@ class Result:
         return f"{self.holding} of {len(self.answers)} items hold: {', '.join(f'{count} {state}' for state, count in self.counts.items() if count)}"
 
 
-def of(answers: Sequence[Answer], scene: Scene, environment: str, warnings: Sequence[str]) -> Result:
+def of(answers: Sequence[Answer], scene: AuditContext, environment: str, warnings: Sequence[str]) -> Result:
     return Result(
         environment=environment,
         server=without_login(scene.cluster.client.host),

@@ -13,10 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.items import ITEMS, Item
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.table import JUDGES, OF_TOOLS, Judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import table as records
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 
 
-def answers(scene: Scene, given: people.People) -> tuple[list[Answer], list[str]]:
+def answers(scene: AuditContext, given: people.People) -> tuple[list[Answer], list[str]]:
     """Return the 40 answers, and warnings."""
     found: dict[str, Answer] = {}
     warnings = []
@@ -31,7 +31,7 @@ def answers(scene: Scene, given: people.People) -> tuple[list[Answer], list[str]
     return list(found.values()), warnings
 
 
-def judged(scene: Scene, item: Item) -> Answer:
+def judged(scene: AuditContext, item: Item) -> Answer:
     facts = [list(_asked(table[item.key], scene)) for table in (JUDGES, records.JUDGES) if item.key in table]
     if item.key in OF_TOOLS and all(fact.fallback for each in facts for fact in each):
         seen = list(_asked(OF_TOOLS[item.key], scene))
@@ -41,7 +41,7 @@ def judged(scene: Scene, item: Item) -> Answer:
     return answer(item, facts, scene.now)
 
 
-def _asked(judge: Judge, scene: Scene) -> Iterator[Fact]:
+def _asked(judge: Judge, scene: AuditContext) -> Iterator[Fact]:
     """The resources of other tools have no fixed form. A surprise there leaves a single item unknown, and the audit goes on."""
     try:
         yield from guarded("cluster", lambda: judge(scene))

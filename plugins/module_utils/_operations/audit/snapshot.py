@@ -134,7 +134,7 @@ def _kept(kind: Kind, one: Object) -> Object:
 
 
 @dataclass(frozen=True)
-class Scene:
+class AuditContext:
     """The input of a judge. ``namespaces``: those to judge. ``environment``: the facts of an inventory; empty without one.
 
     ``probes``: the names of the probes that may act. Without them, a judge sends only reads and dry runs.

@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.p
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import page, people, result, run, scope
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.items import BY_KEY
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.table import PROBES
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene, Snapshot
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Snapshot
 
 _FEW = 3  # namespaces, for which lists of the whole cluster would be a waste
 
@@ -46,7 +46,7 @@ def audit(params: dict[str, Any], check_mode: bool, progress: Progress) -> resul
     _ = cluster.groups  # a server that does not answer, or does not know the user, is an error
     namespaces, warnings = scope.namespaces(cluster, params["namespaces"], kubeconfig.namespace(path, params["context"]))
     cluster.wide = len(namespaces) > _FEW
-    scene = Scene(cluster, namespaces, now, params["environment"], frozenset(() if check_mode else probes), progress)
+    scene = AuditContext(cluster, namespaces, now, params["environment"], frozenset(() if check_mode else probes), progress)
     answers, more = run.answers(scene, given)
     found = result.of(answers, scene, params["name"] or given.environment, [*warnings, *more])
     for line in result.lines(found):

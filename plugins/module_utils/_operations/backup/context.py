@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Site
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import opened
 
@@ -19,7 +19,7 @@ OPTION: dict[str, Any] = {"site": {"type": "dict", "required": True}}
 """The lookup ``site`` returns it. Documented in the fragment ``site``."""
 
 
-def site_of(option: Mapping[str, Any], progress: Progress, with_store: bool = True, check_mode: bool = False) -> Site:
+def site_of(option: Mapping[str, Any], progress: Progress, with_store: bool = True, check_mode: bool = False) -> BackupContext:
     """Raise if backups are off, or their store can't be used. Without ``with_store``, only the steps beside the live data work."""
     store = opened(Given.of(option["backups"]), progress, check_mode) if with_store else None
     if store and option.get("history"):
@@ -27,4 +27,4 @@ def site_of(option: Mapping[str, Any], progress: Progress, with_store: bool = Tr
     defaults = {name: each.get("default") for name, each in connection.OPTIONS.items()}
     state = option["state"]
     params = {**defaults, **option["aws"], **option, "kubeconfig": state["kubeconfig"]}
-    return Site(state["environment"], Path(state["kubeconfig"]), Results.among(option["results"]).by_role, store, progress, params)
+    return BackupContext(state["environment"], Path(state["kubeconfig"]), Results.among(option["results"]).by_role, store, progress, params)

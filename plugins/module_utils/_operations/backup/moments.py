@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 LATEST = "latest"
 FORMS = "write a moment with its time zone, such as 2026-12-01T10:00:00Z or 2026-12-01T11:00+01:00; an age, such as 15m; the name of a point; or latest"
 
-Wanted = datetime | str
+RecoveryTarget = datetime | str
 """A moment, the name of a point, or LATEST."""
 
 _MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)(?:[Tt _](\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?)? ?(.*)", re.ASCII)
@@ -24,7 +24,7 @@ _AMOUNT = rf"(\d{{1,9}}) ?({'|'.join(sorted(_UNITS, key=len, reverse=True))})(?:
 _AGE = re.compile(rf"-?(?:{_AMOUNT})+(?:[-_]?ago)?", re.ASCII)
 
 
-def read(text: str, now: datetime) -> Wanted:
+def read(text: str, now: datetime) -> RecoveryTarget:
     text = " ".join(text.split())
     if POINT_NAME.fullmatch(text):
         return text
@@ -69,7 +69,7 @@ def written(moment: datetime) -> str:
     return moment.astimezone(UTC).isoformat().replace("+00:00", "Z")
 
 
-def target(wanted: Wanted, kept: Kept, part: str) -> Target:
+def target(wanted: RecoveryTarget, kept: Kept, part: str) -> Target:
     """Return the state to restore. Without an archived log, a moment means the last point before it."""
     if not kept.points and not kept.span:
         raise InvalidInput(f"the store has no backup of {part}")

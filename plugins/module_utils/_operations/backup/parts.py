@@ -27,7 +27,7 @@ KINDS = {
     "mysql": "files.kinds:Mysql",
     "redis": "files.kinds:Redis",
 }
-"""The class of each kind, below this package. It takes a ``Site``, and is imported when a part needs it."""
+"""The class of each kind, below this package. It takes a ``BackupContext``, and is imported when a part needs it."""
 
 POINT_NAME = re.compile(r"[a-z][a-z0-9-]{0,62}")
 """A name begins with a letter, so that it is never a moment. PostgreSQL allows 63 bytes."""
@@ -148,7 +148,7 @@ class Copy:
 
 
 @dataclass(frozen=True)
-class Site:
+class BackupContext:
     """The environment in which a kind works. ``results``: by role. ``store``: opened at the history to read. ``params``: the module's, for AWS."""
 
     environment: str
@@ -197,19 +197,19 @@ class Kind(Protocol):
         """Delete a copy, if it exists, and all that ``restore`` made for it."""
 
 
-def kind_of(name: str, site: Site) -> Kind:
+def kind_of(name: str, site: BackupContext) -> Kind:
     module, _, attribute = KINDS[name].partition(":")
     kind: Kind = getattr(importlib.import_module(f"{__package__}.{module}"), attribute)(site)
     return kind
 
 
-def by_kind(parts: Iterable[Part], site: Site) -> list[tuple[Kind, list[Part]]]:
+def by_kind(parts: Iterable[Part], site: BackupContext) -> list[tuple[Kind, list[Part]]]:
     """Group the parts that are saved, in the order of ``KINDS``."""
     saved = [part for part in parts if not part.dispensable]
     return [(kind_of(name, site), same) for name in KINDS if (same := [part for part in saved if part.kind == name])]
 
 
-def kept_of(parts: Iterable[Part], site: Site) -> dict[str, Kept]:
+def kept_of(parts: Iterable[Part], site: BackupContext) -> dict[str, Kept]:
     """Ask the store about each part that is saved, by its name."""
     return {part.name: kept for kind, same in by_kind(parts, site) for part, kept in zip(same, kind.kept(same), strict=True)}
 

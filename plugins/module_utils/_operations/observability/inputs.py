@@ -53,7 +53,7 @@ class Endpoint:
 
 
 @dataclass(frozen=True)
-class Scene:
+class MonitoredEnvironment:
     """The environment to observe. ``namespace``: that of its services; ``monitoring``: that of the observability parts."""
 
     environment: str
@@ -78,7 +78,7 @@ class Scene:
         return "|".join(service.name for service in self.services if service.routes) or ".+"
 
 
-def scene(params: Mapping[str, Any]) -> Scene:
+def scene(params: Mapping[str, Any]) -> MonitoredEnvironment:
     """Convert the module's options. Raise ``InvalidInput`` with the place of an invalid value."""
     for option in ("namespace", "monitoring_namespace"):
         _name(option, params[option])
@@ -86,7 +86,7 @@ def scene(params: Mapping[str, Any]) -> Scene:
         raise InvalidInput(f"sample_limit: {params['sample_limit']} is not a number of samples; write at least 1")
     if params["hostnames"] and not _ADDRESS.fullmatch(params["gateway_address"]):
         raise InvalidInput(f"gateway_address: `{params['gateway_address']}` is not an address; write for example gateway.ingress.svc:8443")
-    return Scene(
+    return MonitoredEnvironment(
         environment=params["environment"],
         namespace=params["namespace"],
         monitoring=params["monitoring_namespace"],

@@ -31,7 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.obser
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import CRITICAL, PAGE, TICKET, Rule
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alerts import HEARTBEAT
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.dashboards import Dashboard
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import MonitoredEnvironment
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.own_files import OwnFiles
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.scrape import Target
 
@@ -76,7 +76,7 @@ class Rendered:
     warnings: list[str]
 
 
-def render(scene: Scene, own: OwnFiles, stack: Stack) -> Rendered:
+def render(scene: MonitoredEnvironment, own: OwnFiles, stack: Stack) -> Rendered:
     """Create all objects. Raise ``InvalidInput`` if a team's file is too large for one."""
     namespaces = sorted({*_annotated(scene), *(endpoint.namespace for endpoint in scene.endpoints), *scene.watched})
     scene = replace(scene, hostnames=(), watched=())  # each monitor names its own namespaces
@@ -97,7 +97,7 @@ def render(scene: Scene, own: OwnFiles, stack: Stack) -> Rendered:
     )
 
 
-def _object(scene: Scene, kind: str, name: str, labels: Mapping[str, str], namespace: str = "", **content: Any) -> Config:
+def _object(scene: MonitoredEnvironment, kind: str, name: str, labels: Mapping[str, str], namespace: str = "", **content: Any) -> Config:
     metadata = {"name": _name(scene.environment, name), "namespace": namespace or scene.monitoring, "labels": {**monitors.OURS, **labels}}
     return {"apiVersion": monitors.API if kind in KINDS else "v1", "kind": kind, "metadata": metadata, **content}
 
@@ -111,12 +111,12 @@ def _name(*parts: str) -> str:
 # -- monitors
 
 
-def _annotated(scene: Scene) -> list[str]:
+def _annotated(scene: MonitoredEnvironment) -> list[str]:
     """Return the namespaces in which pods may ask for a scrape by annotation."""
     return sorted({scene.namespace, scene.monitoring, f"{scene.monitoring}-agents"})
 
 
-def _monitors(scene: Scene, stack: Stack, namespaces: list[str]) -> Iterator[tuple[str, str, Config]]:
+def _monitors(scene: MonitoredEnvironment, stack: Stack, namespaces: list[str]) -> Iterator[tuple[str, str, Config]]:
     """Yield the kind, name and spec of a monitor for each job, except those for nodes."""
     declared = iter(scene.endpoints)
     for job in scrape.configuration(scene)["scrape_configs"]:
@@ -141,7 +141,7 @@ def _is_ours(expr: str) -> bool:
     return not any(metric.startswith(_NOT_OURS) for metric in expression.metrics(expr))
 
 
-def _rule_files(scene: Scene, own: OwnFiles, targets: list[Target], scoped: Callable[[str], str]) -> Iterator[tuple[str, Config]]:
+def _rule_files(scene: MonitoredEnvironment, own: OwnFiles, targets: list[Target], scoped: Callable[[str], str]) -> Iterator[tuple[str, Config]]:
     borrowed = [Target(job, "", 0, 1, "provision", f"count({metric})") for job, metric in BORROWED.items()]
     # A metric that a team records with its own value for the label would otherwise count as that of another environment.
     whole = {rule["record"] for group in own.groups for _, rule in group.rules() if "record" in rule and "environment" in rule["labels"]}
@@ -185,7 +185,7 @@ def _left_out(own: OwnFiles) -> Iterator[str]:
 # -- dashboards
 
 
-def _config_maps(scene: Scene, own: OwnFiles, grafana: Grafana, scoped: Callable[[str], str]) -> Iterator[Config]:
+def _config_maps(scene: MonitoredEnvironment, own: OwnFiles, grafana: Grafana, scoped: Callable[[str], str]) -> Iterator[Config]:
     """Yield a ConfigMap for each dashboard. The sidecar writes the keys of all ConfigMaps into one folder."""
     platform = boards.boards(scene.namespace, {endpoint.role for endpoint in scene.endpoints})
     shown = [
@@ -200,7 +200,7 @@ def _config_maps(scene: Scene, own: OwnFiles, grafana: Grafana, scoped: Callable
         yield _object(scene, "ConfigMap", name, grafana.labels, grafana.namespace, data={f"{key}.json": text})
 
 
-def _model(scene: Scene, board: Dashboard, has_twin: bool) -> str:
+def _model(scene: MonitoredEnvironment, board: Dashboard, has_twin: bool) -> str:
     """Return the JSON for Grafana, with a uid and a title that no other dashboard has."""
     title = f"{board.title} ({scene.environment}, {board.name})" if has_twin else f"{board.title} ({scene.environment})"
     return json.dumps(dashboards.grafana(replace(board, name=f"{scene.environment} {board.name}", title=title), scene.routed), indent=2)

@@ -29,7 +29,7 @@ _ANOTHER = "write another observability_namespace"
 
 
 @dataclass(frozen=True)
-class Wanted:
+class PlacementSpec:
     """``stores``: the StatefulSets with a volume. ``own_class``: the class that came with the cluster. ``grows``: it starts nodes when pods wait.
 
     ``owner``: the value of ``OWNER``; empty if the cluster has no other environments.
@@ -57,7 +57,7 @@ class Wanted:
 
 
 @dataclass(frozen=True)
-class Found:
+class ClusterResources:
     """``inside``: the workloads and claims in ``namespaces``. ``volumes`` are only read if no class has the wanted name."""
 
     namespaces: Sequence[Object] = ()
@@ -68,8 +68,8 @@ class Found:
 
 
 @dataclass(frozen=True)
-class Place:
-    """``storage_classes``: by store; None leaves the choice to the cluster. ``runnable``: see ``Wanted``."""
+class Placement:
+    """``storage_classes``: by store; None leaves the choice to the cluster. ``runnable``: see ``PlacementSpec``."""
 
     storage_classes: dict[str, str | None]
     runnable: dict[str, str]
@@ -77,32 +77,32 @@ class Place:
     changed: bool = False
 
 
-def read(client: Client, wanted: Wanted) -> Found:
+def read(client: Client, wanted: PlacementSpec) -> ClusterResources:
     """Read the facts for ``place``."""
     namespaces = [live for name in wanted.levels if (live := client.get(_NAMESPACE, None, name))]
     lists = client.map(lambda each: client.find(*each), [(kind, _name(live)) for live in namespaces for kind in (*_WORKLOADS, _CLAIM)])
     classes = client.find(_CLASS) if wanted.stores else []
     volumes = client.find(_VOLUME) if wanted.stores and wanted.storage_class not in ("", *map(_name, classes)) else []
-    return Found(namespaces, [live for each in lists for live in each], classes, volumes, client.find(_NODE))
+    return ClusterResources(namespaces, [live for each in lists for live in each], classes, volumes, client.find(_NODE))
 
 
-def place(wanted: Wanted, found: Found | None) -> Place:
+def place(wanted: PlacementSpec, found: ClusterResources | None) -> Placement:
     """Return the place of the programs, or raise ``InvalidInput`` with all obstacles. ``found``: None for a cluster that does not exist yet."""
     if found is None:
-        return Place(dict.fromkeys(wanted.stores, wanted.storage_class or wanted.own_class or None), wanted.runnable, [])
+        return Placement(dict.fromkeys(wanted.stores, wanted.storage_class or wanted.own_class or None), wanted.runnable, [])
     foreign = [text for live in found.namespaces if (text := _foreign(wanted, live, found.inside))]
     stores = {name: _store(wanted, found, name) for name in ([] if foreign else wanted.stores)}
     obstacles = [*foreign, *dict.fromkeys(each.obstacle for each in stores.values() if each.obstacle), *_no_node(wanted, found.nodes)]
     if obstacles:
         raise InvalidInput("\n".join(obstacles))
     warnings = [*dict.fromkeys(each.warning for each in stores.values() if each.warning), *_unread_nodes(wanted, found.nodes)]
-    return Place({name: each.storage_class for name, each in stores.items()}, wanted.runnable, warnings)
+    return Placement({name: each.storage_class for name, each in stores.items()}, wanted.runnable, warnings)
 
 
 # -- namespaces
 
 
-def _foreign(wanted: Wanted, namespace: Object, inside: Sequence[Object]) -> str:
+def _foreign(wanted: PlacementSpec, namespace: Object, inside: Sequence[Object]) -> str:
     """Return why a namespace can't be ours, or "". An administrator may have created an empty one for us."""
     name, labels = _name(namespace), _labels(namespace)
     owner = (namespace["metadata"].get("annotations") or {}).get(OWNER)
@@ -134,7 +134,7 @@ class _Store:
     warning: str = ""
 
 
-def _store(wanted: Wanted, found: Found, name: str) -> _Store:
+def _store(wanted: PlacementSpec, found: ClusterResources, name: str) -> _Store:
     """Choose the class of a store. Kubernetes changes neither that of a StatefulSet nor that of a claim."""
     live = {(each["kind"], _name(each)): each["spec"] for each in found.inside if each["metadata"]["namespace"] == wanted.namespace}
     running, claim = live.get(("StatefulSet", name)), live.get((_CLAIM.kind, f"data-{name}-0"))
@@ -150,7 +150,7 @@ def _store(wanted: Wanted, found: Found, name: str) -> _Store:
     return _Store(obstacle=text) if running else _Store(used, warning=text)
 
 
-def _new_store(wanted: Wanted, found: Found) -> _Store:
+def _new_store(wanted: PlacementSpec, found: ClusterResources) -> _Store:
     names, named = sorted(map(_name, found.classes)), wanted.storage_class
     remedy = f"write one of {_some(names, 10)}" if names else "install a provisioner of volumes with a class"
     if named:
@@ -173,7 +173,7 @@ def _new_store(wanted: Wanted, found: Found) -> _Store:
 # -- nodes
 
 
-def _no_node(wanted: Wanted, nodes: Sequence[Object]) -> Iterator[str]:
+def _no_node(wanted: PlacementSpec, nodes: Sequence[Object]) -> Iterator[str]:
     if wanted.grows or not nodes:
         return
     runnable = [node for node in nodes if wanted.runnable.items() <= _labels(node).items()]
@@ -202,7 +202,7 @@ def _repels(taint: Mapping[str, Any], tolerations: Sequence[Mapping[str, Any]]) 
     )
 
 
-def _unread_nodes(wanted: Wanted, nodes: Sequence[Object]) -> Iterator[str]:
+def _unread_nodes(wanted: PlacementSpec, nodes: Sequence[Object]) -> Iterator[str]:
     if others := sorted(_name(node) for node in nodes if not wanted.runnable.items() <= _labels(node).items()):
         yield f"the log agent runs only on {_platform(wanted.runnable)}, so logs of pods on these nodes are not collected: {_some(others)}"
 

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.collection 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OBSERVABILITY, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import read_one
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, asleep, backups, expression, objectives
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import MonitoredEnvironment
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.scrape import Target
 
 Config = dict[str, Any]
@@ -21,7 +21,7 @@ CERTIFICATES = ROOT / "docs" / "certificates.rules.yml"
 """The alerts on certificates. People who run a Prometheus of their own use this file, too."""
 
 
-def files(scene: Scene, targets: Iterable[Target], own: Mapping[str, Config], metricsql: bool = True) -> dict[str, Config]:
+def files(scene: MonitoredEnvironment, targets: Iterable[Target], own: Mapping[str, Config], metricsql: bool = True) -> dict[str, Config]:
     """Return the rules of the platform and those of the teams (``own``), by file name. All get the label ``environment``.
 
     Services that are not deployed yet have no targets, so only those of the platform must exist. ``metricsql``: whether VictoriaMetrics evaluates them.

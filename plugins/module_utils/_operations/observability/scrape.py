@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PRIMARY
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.queries import GATEWAY, GATEWAY_SECONDS
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Endpoint, Scene, Service
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Endpoint, MonitoredEnvironment, Service
 
 Config = dict[str, Any]
 
@@ -85,7 +85,7 @@ class Target:
     query: str
 
 
-def configuration(scene: Scene, monitored: Iterable[Config] = ()) -> Config:
+def configuration(scene: MonitoredEnvironment, monitored: Iterable[Config] = ()) -> Config:
     """Create the file for ``-promscrape.config``. ``monitored``: further jobs, from the objects of the Prometheus operator."""
     observed = [service for service in scene.services if service.port]
     jobs = [
@@ -103,7 +103,7 @@ def configuration(scene: Scene, monitored: Iterable[Config] = ()) -> Config:
     }
 
 
-def targets(scene: Scene, alertmanager: bool) -> list[Target]:
+def targets(scene: MonitoredEnvironment, alertmanager: bool) -> list[Target]:
     """Return the targets that ``configuration`` finds if everything runs. Pods that ask for it by annotation are not known here."""
     found = [_target(service.name, scene.namespace, service.port, service.replicas, "deploy") for service in scene.services if service.port]
     found += [_target(endpoint.role, endpoint.namespace, endpoint.port) for endpoint in scene.endpoints]
@@ -114,7 +114,7 @@ def targets(scene: Scene, alertmanager: bool) -> list[Target]:
     return [*found, *(_target(name, "") for name in _NODE_METRICS)]
 
 
-def counts_requests(scene: Scene) -> bool:
+def counts_requests(scene: MonitoredEnvironment) -> bool:
     """Whether a gateway in the cluster has metrics of the requests. A load balancer of AWS has none there."""
     return any(endpoint.role == GATEWAY for endpoint in scene.endpoints)
 
@@ -136,7 +136,7 @@ def _numbered(endpoints: Iterable[Endpoint]) -> Iterable[tuple[Endpoint, int]]:
 # -- jobs
 
 
-def _services(scene: Scene, observed: Sequence[Service]) -> Config:
+def _services(scene: MonitoredEnvironment, observed: Sequence[Service]) -> Config:
     """Scrape the port ``metrics`` of each service. The hash of a pod's template identifies its release."""
     wanted = "|".join(f"{scene.namespace};{service.name};{service.port}" for service in observed)
     return _job(
@@ -157,7 +157,7 @@ def _services(scene: Scene, observed: Sequence[Service]) -> Config:
     )
 
 
-def _declared(scene: Scene, endpoint: Endpoint, number: int) -> Config:
+def _declared(scene: MonitoredEnvironment, endpoint: Endpoint, number: int) -> Config:
     """Scrape the pods behind a Service. The port need not be one of the Service: discovery returns all ports of these pods."""
     name = endpoint.role if number == 1 else f"{endpoint.role}-{number}"
     relabel = [
@@ -171,7 +171,7 @@ def _declared(scene: Scene, endpoint: Endpoint, number: int) -> Config:
     return _job(name, "endpointslice", _PLATFORM_LIMIT, relabel, metrics_path=endpoint.path, scheme=endpoint.scheme, metric_relabel_configs=kept, **more)
 
 
-def _gateway_services(scene: Scene) -> list[Config]:
+def _gateway_services(scene: MonitoredEnvironment) -> list[Config]:
     """Replace Traefik's names by those of our services. The original stays in ``backend``, since a service may have several routes.
 
     Traefik names routers and their services ``httproute-<namespace>-<route>-gw-<gateway>...``. Before 3.7.6, it names services
@@ -189,7 +189,7 @@ def _gateway_services(scene: Scene) -> list[Config]:
     return [_copy("service", "backend"), *named] if named else []
 
 
-def _objects(scene: Scene) -> Config:
+def _objects(scene: MonitoredEnvironment) -> Config:
     """Scrape the states of Kubernetes objects. Their labels name the described pod, so those of the reporting pod are left out."""
     relabel = [
         _select("keep", [f"{_META}_namespace", f"{_APP}_name", f"{_ANNOTATION}_scrape"], f"{scene.monitoring};{OBJECTS};true"),
@@ -201,7 +201,7 @@ def _objects(scene: Scene) -> Config:
     return _job(OBJECTS, "pod", _PLATFORM_LIMIT, relabel, honor_labels=True, metric_relabel_configs=kept)
 
 
-def _annotated(scene: Scene, observed: Sequence[Service]) -> Config:
+def _annotated(scene: MonitoredEnvironment, observed: Sequence[Service]) -> Config:
     """Scrape all pods with the annotation ``prometheus.io/scrape``, unless another job already does."""
     others = "|".join([f"{scene.monitoring};{OBJECTS}", *(f"{scene.namespace};{service.name}" for service in observed)])
     return _job(
@@ -220,7 +220,7 @@ def _annotated(scene: Scene, observed: Sequence[Service]) -> Config:
     )
 
 
-def _probes(scene: Scene) -> Config:
+def _probes(scene: MonitoredEnvironment) -> Config:
     """Let blackbox_exporter send a request to each public host name. Pods can't resolve all of them, so the request goes to the gateway's Service."""
     return {
         "job_name": PROBES,
@@ -237,7 +237,7 @@ def _probes(scene: Scene) -> Config:
     }
 
 
-def _node(scene: Scene, name: str, path: str, kept: str) -> Config:
+def _node(scene: MonitoredEnvironment, name: str, path: str, kept: str) -> Config:
     """Scrape a kubelet directly. This needs only the permission ``nodes/metrics``; the API server's proxy would need one that also runs commands in pods.
 
     A kubelet has a certificate that no authority signed, unless the cluster was set up otherwise.

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.part
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import queries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.queries import GATEWAY
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alert, alerts, asleep, boards, dashboards, objectives, scrape
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Scene, Service
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import MonitoredEnvironment, Service
 
 FRESH = "1m"
 """Older samples do not count. It is four times the interval of scrapes."""
@@ -30,12 +30,12 @@ _ICONS = ("good", "bad", "plan", "warn", "unknown", "asleep")
 _SOURCES = {"objects": scrape.OBJECTS, "gateway": GATEWAY, "logs": "logs"}
 
 
-def files(scene: Scene) -> dict[str, str]:
+def files(scene: MonitoredEnvironment) -> dict[str, str]:
     """Return the texts of the files by name."""
     return {"start.json": json.dumps(plan(scene), separators=(",", ":")), "page.css": (TEMPLATES / "page.css").read_text(), "icons.svg": _icons()}
 
 
-def plan(scene: Scene) -> dict[str, Any]:
+def plan(scene: MonitoredEnvironment) -> dict[str, Any]:
     """Return what to ask and what to expect. The size of a query does not grow with the number of services."""
     budgets = {budget.name: budget.query for service in scene.services for budget in objectives.budgets(service)}
     return {
@@ -67,7 +67,7 @@ def _expected(service: Service) -> dict[str, Any]:
     }
 
 
-def _figures(scene: Scene) -> dict[str, str]:
+def _figures(scene: MonitoredEnvironment) -> dict[str, str]:
     here, every = f'namespace="{scene.namespace}"', 'service!=""'
     ours = f'{here},label_app_kubernetes_io_managed_by="slipway",label_app_kubernetes_io_component=~"service|next|process|cron"'
     name = "label_app_kubernetes_io_name"

@@ -104,7 +104,7 @@ def observability_stack_info(params: dict[str, Any], check_mode: bool, progress:
     return stack
 
 
-def _of_objectives(scene: inputs.Scene) -> list[str]:
+def _of_objectives(scene: inputs.MonitoredEnvironment) -> list[str]:
     """Return warnings about objectives that have no alerts."""
     found = [warning for service in scene.services for warning in objectives.warnings(service)]
     names = [service.name for service in scene.services if service.objectives and service.routes]
@@ -121,10 +121,10 @@ def _client(params: dict[str, Any]) -> Client | None:
     return Client(connect(Path(params["kubeconfig"]))) if params["kubeconfig"] and Path(params["kubeconfig"]).exists() else None
 
 
-def observability_cluster_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> placement.Place:
+def observability_cluster_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> placement.Placement:
     client = _client(params)
     given = {name: params[name] for name in ("namespace", "stores", "storage_class", "own_class", "grows", "owner", "node_selector", "tolerations")}
-    wanted = placement.Wanted(architecture=toolchain.machine(), **given)
+    wanted = placement.PlacementSpec(architecture=toolchain.machine(), **given)
     return placement.place(wanted, placement.read(client, wanted) if client else None)
 
 

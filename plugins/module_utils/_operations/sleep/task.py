@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record as nights
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import ASLEEP, AWAKE, Night
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.task import caller
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import steps, switches, timetable
@@ -45,7 +45,7 @@ def environment_sleep(params: dict[str, Any], check_mode: bool, progress: Progre
         raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
     if params["deadline"] < 0:
         raise InvalidInput(f"deadline is {params['deadline']}: write the seconds to wait for running jobs, such as 600")
-    home, step = Home.of(params["home"]), params["step"]
+    home, step = StateBackend.of(params["home"]), params["step"]
     sleeper = _sleeper(home, params, progress)
     night, due = nights.read(sleeper.store), ""
     if step == "look":
@@ -65,7 +65,7 @@ def environment_sleep(params: dict[str, Any], check_mode: bool, progress: Progre
     return Result(phase, due, stated, sleeper.done, sleeper.problems, [*sleeper.warnings, *filter(None, params["notes"])])
 
 
-def _sleeper(home: Home, params: Mapping[str, Any], progress: Progress) -> Sleeper:
+def _sleeper(home: StateBackend, params: Mapping[str, Any], progress: Progress) -> Sleeper:
     store = home.store()
     if store is None:
         raise Unreachable(f"{home.kubeconfig} is missing: does the environment {home.environment} exist?")
@@ -74,7 +74,7 @@ def _sleeper(home: Home, params: Mapping[str, Any], progress: Progress) -> Sleep
     return Sleeper(store, scope, progress, alarms)
 
 
-def _begin(home: Home, sleeper: Sleeper, params: Mapping[str, Any], check_mode: bool) -> Night:
+def _begin(home: StateBackend, sleeper: Sleeper, params: Mapping[str, Any], check_mode: bool) -> Night:
     Setting.read(params["setting"]).check_allowed(home.environment)
     namespace, registries = home.services_namespace, tuple(f"{each}/" for each in params["registries"] if each)
     services = running.read({"kubeconfig": str(home.kubeconfig), "name": namespace, "namespace": namespace}).services

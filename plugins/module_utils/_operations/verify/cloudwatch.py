@@ -18,7 +18,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch import dashboards
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.gateway import target_groups
@@ -93,7 +93,7 @@ def check(cluster: Cluster, subject: Subject, url: str, ca_file: Path | None, wa
     if not groups:
         return Judgement(UNKNOWN, "the alarms and log groups exist, but no target group of a load balancer has its pods, so nothing counts its requests"), {}
     since, word, trace = utc_now(), f"verify-{secrets.token_hex(12)}", secrets.token_hex(16)
-    answered = observed.send(Site(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
+    answered = observed.send(HttpEndpoint(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
     counted = cluster.wait(lambda: watch.requests(groups, since) >= answered, _COUNTED_SECONDS, _PAUSE)
     logged = cluster.wait(lambda: watch.logged(word, since), _LOGGED_SECONDS, _PAUSE)
     has_logs = logged is not None or any(watch.logged(pod["metadata"]["name"], since - timedelta(days=1)) for pod in subject.pods)

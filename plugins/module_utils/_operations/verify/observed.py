@@ -10,7 +10,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
@@ -49,7 +49,7 @@ def check(
     word, counter = f"verify-{secrets.token_hex(12)}", _counter(metrics, subject)
     # A gateway that traces only a share of the requests selects this one, because the second half of the id is low.
     trace = f"{secrets.token_hex(8)}{secrets.token_hex(4):0>16}"
-    answered = send(Site(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
+    answered = send(HttpEndpoint(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
     pods, balanced = [pod["metadata"]["name"] for pod in subject.pods], is_balanced(result)
     used = f'count(container_memory_working_set_bytes{{namespace="{subject.namespace}",pod=~"{"|".join(pods)}"}})'
     counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else counter() >= answered, COUNTED_SECONDS, 1.0)
@@ -121,7 +121,7 @@ def _traced(cluster: Cluster, traces: Traces, trace: str, expected: set[str]) ->
     return judge.Traced(None if begun is None else begun + (SPANS_SECONDS if more is None else more), tuple(sorted(found)), tuple(sorted(expected - found)))
 
 
-def send(site: Site, headers: Mapping[str, str], last: Mapping[str, str]) -> int:
+def send(site: HttpEndpoint, headers: Mapping[str, str], last: Mapping[str, str]) -> int:
     """Send the requests one after the other, the last one with more headers. Return the number of responses."""
     answered = 0
     for number in range(REQUESTS):

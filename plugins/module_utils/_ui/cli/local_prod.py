@@ -8,7 +8,7 @@ import subprocess
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import Place, inventories
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories
 
 _NEXT = """
 local-stage and local-prod are ready. To promote a build into them:
@@ -21,7 +21,7 @@ local-stage and local-prod are ready. To promote a build into them:
 Next: ./slipway local deploy --tag build-1"""
 
 
-def add(host: Place) -> int:
+def add(host: EnvironmentSession) -> int:
     """Return the status of the first run that fails. The scan shows at once which database of vulnerabilities this machine can have."""
     if status := _run(host, "guests"):
         return status
@@ -34,11 +34,11 @@ def add(host: Place) -> int:
     return 0
 
 
-def _provision(guest: Place) -> int:
+def _provision(guest: EnvironmentSession) -> int:
     """A guest gets its first release by a promotion. From then on, site.yml keeps what was promoted."""
     released = (guest.project / ".slipway" / guest.inventory.name / "results/release_result.json").exists()
     return _run(guest, "site", *(() if released else ("--skip-tags", "image,release")))
 
 
-def _run(place: Place, playbook: str, *options: str, **variables: str) -> int:
+def _run(place: EnvironmentSession, playbook: str, *options: str, **variables: str) -> int:
     return subprocess.run([*place.playbook(playbook, variables), *options], cwd=place.project, check=False).returncode

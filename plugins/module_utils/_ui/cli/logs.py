@@ -28,7 +28,7 @@ _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
 @dataclass(frozen=True)
-class Wanted:
+class LogFilter:
     """Empty texts mean all. ``lines``: only the last ones."""
 
     service: str = ""
@@ -69,7 +69,7 @@ class Source:
         return self.pod if self.main else f"{self.pod}/{self.container}"
 
 
-Gone = Callable[[Wanted, Collection[str]], list[Line]]
+Gone = Callable[[LogFilter, Collection[str]], list[Line]]
 """Returns the stored lines, except those of the containers with these identities."""
 
 
@@ -109,7 +109,7 @@ class Reader:
     """``show`` gets the lines, and ``progress`` the reasons why some are missing; ``whole`` is false after that."""
 
     kubectl: Kubectl
-    wanted: Wanted
+    wanted: LogFilter
     show: Callable[[Line], None]
     progress: Progress
     clock: Clock = field(default_factory=Clock)

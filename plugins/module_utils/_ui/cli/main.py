@@ -25,7 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS, only_reads
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import Place, inventories, named_services, say
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, named_services, say
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, one_off, plays, pod, words
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
 
@@ -55,7 +55,7 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
         if line.help:
             print(line.help)
             return 0
-        return _VERBS.get(line.verb, _plain)(Place(project, ansible, known[line.environment], line.options.get("confirm")), line)
+        return _VERBS.get(line.verb, _plain)(EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm")), line)
     except SlipwayError as error:
         say(error.message)
         return MISTAKE if isinstance(error, InvalidInput) else FAILED
@@ -72,7 +72,7 @@ def _become(argv: Sequence[str]) -> NoReturn:
 # -- verbs with a playbook
 
 
-def _play(place: Place, playbook: str, variables: Mapping[str, str]) -> NoReturn:
+def _play(place: EnvironmentSession, playbook: str, variables: Mapping[str, str]) -> NoReturn:
     os.chdir(place.project)
     given = {name: value for name, value in variables.items() if value}
     python = Path(place.ansible).resolve().with_name("python")
@@ -96,20 +96,20 @@ def _inherited(descriptor: int) -> str:
     return f"/dev/fd/{descriptor}"
 
 
-def _plain(place: Place, line: Line) -> int:
+def _plain(place: EnvironmentSession, line: Line) -> int:
     _play(place, *plays.call(line))
 
 
-def _dump(place: Place, line: Line) -> int:
+def _dump(place: EnvironmentSession, line: Line) -> int:
     _play(place, "dump", line.options | {"service": line.service, "file": _file(line, 1)})
 
 
-def _load(place: Place, line: Line) -> int:
+def _load(place: EnvironmentSession, line: Line) -> int:
     service, file = line.service and place.service(line.service), _file(line, 0)
     _play(place, "load", line.options | {"service": service, "file": file, "confirm": place.ask(f"replace the data of {service or 'the service'} with a dump")})
 
 
-def _restore(place: Place, line: Line) -> int:
+def _restore(place: EnvironmentSession, line: Line) -> int:
     whole = "all" in line.options
     if whole and (line.service or "resource" in line.options):
         raise InvalidInput("--all rebuilds the whole environment: leave it out, or name no service and no resource")
@@ -121,7 +121,7 @@ def _restore(place: Place, line: Line) -> int:
     return _plain(place, line if whole else replace(line, words=[place.service(line.service)]))
 
 
-def _clone(place: Place, line: Line) -> int:
+def _clone(place: EnvironmentSession, line: Line) -> int:
     if "from" not in line.options:
         raise InvalidInput(f"clone replaces the data of {line.environment}; name its source with --from ENVIRONMENT")
     _check_terminal(line)
@@ -134,7 +134,7 @@ def _check_terminal(line: Line) -> None:
         raise InvalidInput(f"{line.verb} asks first, and there is no terminal: add --confirm {line.environment}")
 
 
-def _secret(place: Place, line: Line) -> int:
+def _secret(place: EnvironmentSession, line: Line) -> int:
     action, service, name = _secret_words(place, line)
     variables = {"service": service, "secret": name, "check": line.options.get("check", "")}
     if action == "list":
@@ -146,7 +146,7 @@ def _secret(place: Place, line: Line) -> int:
     _play(place, "secret", variables | ({"dotenv": file} if file else {"unset": "true"}))
 
 
-def _secret_words(place: Place, line: Line) -> tuple[str, str, str]:
+def _secret_words(place: EnvironmentSession, line: Line) -> tuple[str, str, str]:
     """Return the action, the service and the name. No error quotes a name: other tools take NAME=VALUE or NAME VALUE."""
     action, *rest = line.words or [""]
     if action not in SECRET:
@@ -171,13 +171,13 @@ def _prompt(name: str) -> str:
     return _inherited(reading)
 
 
-def _add_prod(place: Place, _line: Line) -> int:
+def _add_prod(place: EnvironmentSession, _line: Line) -> int:
     from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import local_prod
 
     return local_prod.add(place)
 
 
-def _key(place: Place, line: Line) -> int:
+def _key(place: EnvironmentSession, line: Line) -> int:
     from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import key
 
     print(key.make(place.project, place.project / place.inventory, line))
@@ -187,13 +187,13 @@ def _key(place: Place, line: Line) -> int:
 # -- verbs that use the cluster
 
 
-def _logs(place: Place, line: Line) -> int:
+def _logs(place: EnvironmentSession, line: Line) -> int:
     options, now = line.options, utc_now()
     since, lines = logs.moment(options["since"], now) if "since" in options else None, line.number("lines", 0)
     service = line.service and place.service(line.service)
-    wanted = logs.Wanted(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
+    wanted = logs.LogFilter(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
 
-    def gone(wanted: logs.Wanted, alive: Collection[str]) -> list[logs.Line]:
+    def gone(wanted: logs.LogFilter, alive: Collection[str]) -> list[logs.Line]:
         from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import store
 
         try:
@@ -234,7 +234,7 @@ def _streams() -> list[str]:
     return ["--stdin", *(["--tty"] if os.isatty(0) and os.isatty(1) else [])]
 
 
-def _run(place: Place, line: Line) -> int:
+def _run(place: EnvironmentSession, line: Line) -> int:
     if line.verb == "run" and not line.rest:
         raise InvalidInput(f"name the command after `--`: ./slipway {line.environment} run [SERVICE] -- COMMAND...")
     seconds, service = line.number("deadline", 1) or one_off.SECONDS, place.service(line.service)
@@ -251,14 +251,14 @@ def _status_of(argv: Sequence[str]) -> int:
     return status if status >= 0 else 128 - status
 
 
-def _restart(place: Place, line: Line) -> int:
+def _restart(place: EnvironmentSession, line: Line) -> int:
     found = labels.workloads(place.kubectl, place.service(line.service), ["deployments"])
     chosen = [found[labels.choose("process", line.options["process"], found)]] if "process" in line.options else found.values()
     names = [f"deployment/{each['metadata']['name']}" for each in chosen]
     return _status_of(place.kubectl.argv("rollout", "restart", *names)) or _status_of(place.kubectl.argv("rollout", "status", *names))
 
 
-def _psql(place: Place, line: Line) -> int:
+def _psql(place: EnvironmentSession, line: Line) -> int:
     from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import choose
     from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import psql
 
@@ -274,7 +274,7 @@ def _psql(place: Place, line: Line) -> int:
         raise
 
 
-def _open(place: Place, line: Line) -> int:
+def _open(place: EnvironmentSession, line: Line) -> int:
     service = line.service and place.service(line.service)
     urls = {name: each["url"] for name, each in place.result("release").get("services", {}).items() if each.get("url")}
     if service and service not in urls:
@@ -289,7 +289,7 @@ def _open(place: Place, line: Line) -> int:
     return 0
 
 
-def _kubectl(place: Place, line: Line) -> int:
+def _kubectl(place: EnvironmentSession, line: Line) -> int:
     if action := kubectl_change(line.rest):
         place.consent(action)
     _become(place.kubectl.argv(*line.rest))
@@ -304,7 +304,7 @@ def kubectl_change(arguments: Sequence[str]) -> str:
     return " ".join(["run kubectl", *arguments[:skipped], *named, *(["..."] if len(named) + skipped < len(arguments) else [])])
 
 
-_VERBS: Mapping[str, Callable[[Place, Line], int]] = {
+_VERBS: Mapping[str, Callable[[EnvironmentSession, Line], int]] = {
     "logs": _logs,
     "shell": _run,
     "run": _run,

@@ -16,17 +16,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import INSTANCE
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, Wanted, sortable
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, LogFilter, sortable
 
 MOST = 20_000
 _LABEL = "kubernetes.pod_labels."
 
 
-def read(kubectl: Kubectl, pages: Mapping[str, Any], ca_file: str, wanted: Wanted, alive: Collection[str], progress: Progress) -> list[Line]:
+def read(kubectl: Kubectl, pages: Mapping[str, Any], ca_file: str, wanted: LogFilter, alive: Collection[str], progress: Progress) -> list[Line]:
     """``pages``: the result of the role observability. ``alive``: the containers to leave out."""
     if not pages.get("url"):
         raise NotFound(_elsewhere(pages, kubectl.namespace, wanted))
@@ -35,7 +35,7 @@ def read(kubectl: Kubectl, pages: Mapping[str, Any], ca_file: str, wanted: Wante
     headers = {"Authorization": "Basic " + base64.b64encode(f"{login['username']}:".encode() + password).decode()}
     path = "/select/logsql/query?" + urlencode({"query": query(kubectl.namespace, wanted, alive, most)})
     try:
-        status, body = Site(pages["url"], Path(ca_file) if ca_file else None).get(path, headers)
+        status, body = HttpEndpoint(pages["url"], Path(ca_file) if ca_file else None).get(path, headers)
     except FAILURES as error:
         raise Unreachable(f"{pages['url']} does not answer: {error}") from None
     if status != 200:
@@ -46,7 +46,7 @@ def read(kubectl: Kubectl, pages: Mapping[str, Any], ca_file: str, wanted: Wante
     return found
 
 
-def query(namespace: str, wanted: Wanted, alive: Collection[str], most: int) -> str:
+def query(namespace: str, wanted: LogFilter, alive: Collection[str], most: int) -> str:
     """Return the query in LogsQL, whose quoted strings are those of JSON."""
 
     def among(name: str, *values: str) -> str:
@@ -73,7 +73,7 @@ def line(fields: Mapping[str, str]) -> Line:
     return Line(sortable(fields["_time"]), fields.get("kubernetes.pod_name", ""), text)
 
 
-def _elsewhere(pages: Mapping[str, Any], namespace: str, wanted: Wanted) -> str:
+def _elsewhere(pages: Mapping[str, Any], namespace: str, wanted: LogFilter) -> str:
     if loki := (pages.get("stack") or {}).get("loki"):
         return f'Loki at {loki["url"]} has them: {{environment="{pages["environment"]}",namespace="{namespace}",pod=~"{wanted.pod or wanted.service + ".*"}"}}'
     if pages.get("stack"):

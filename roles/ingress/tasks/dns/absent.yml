@@ -6,8 +6,8 @@
 - name: Remove the records of external-dns and their marks
   slipway.platform.external_dns_records:
     state: absent
-    zone: "{{ __ingress_dns_place.zone if __ingress_dns_on else '' }}"
-    zone_id: "{{ __ingress_dns_place.zone_id if __ingress_dns_on else __ingress_dns_earlier.zone_id }}"
+    zone: "{{ __ingress_dns_zone_selector.zone if __ingress_dns_on else '' }}"
+    zone_id: "{{ __ingress_dns_zone_selector.zone_id if __ingress_dns_on else __ingress_dns_earlier.zone_id }}"
     registry: "{{ __ingress_dns_earlier.registry | default(__ingress_dns_instance.registry) }}"
     exclusive: "{{ not __ingress_dns_earlier.found | default(__ingress_dns_instance.found) }}"
     names: "{{ ingress_hostnames }}"

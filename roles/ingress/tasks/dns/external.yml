@@ -40,8 +40,8 @@
 
 - name: Ensure that external-dns owns the records
   slipway.platform.external_dns_records:
-    zone: "{{ __ingress_dns_place.zone }}"
-    zone_id: "{{ __ingress_dns_place.zone_id }}"
+    zone: "{{ __ingress_dns_zone_selector.zone }}"
+    zone_id: "{{ __ingress_dns_zone_selector.zone_id }}"
     registry: "{{ __ingress_dns_instance.registry }}"
     exclusive: "{{ not __ingress_dns_instance.found }}"
     names: "{{ __ingress_hostnames }}"

@@ -29,7 +29,7 @@ def load(stream: IO[bytes], database: str, psql: InPod, programs: Programs) -> t
 
 
 def staged(
-    stream: IO[bytes], stage: staging.Staging, found: staging.Found, psql: InPod, programs: Programs, last: str, mask: str = ""
+    stream: IO[bytes], stage: staging.Staging, found: staging.DatabaseFacts, psql: InPod, programs: Programs, last: str, mask: str = ""
 ) -> tuple[dict[str, int], list[str]]:
     """Load a dump into the new database, and then run ``last``, which gives that database another name. Return the same as ``load``.
 

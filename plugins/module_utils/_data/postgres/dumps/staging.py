@@ -37,7 +37,7 @@ EXCEPTION WHEN object_in_use THEN IF attempt = 0 THEN RAISE; END IF; END; END LO
 
 
 @dataclass(frozen=True)
-class Found:
+class DatabaseFacts:
     """``extensions``: of the old database, with their schemas. ``own``: settings and rights that somebody gave it by hand."""
 
     trusted: Sequence[str]
@@ -45,11 +45,11 @@ class Found:
     own: Sequence[str]
 
 
-def look(psql: Psql, database: str) -> Found:
+def look(psql: Psql, database: str) -> DatabaseFacts:
     if not psql(f"SELECT 1 FROM pg_database WHERE datname = {literal(database)};\n").strip():
         raise NotFound(f"the server has no database {database}; run site.yml, which creates it")
     found = read_json(psql(enter(database) + _LOOK), "the output of psql")
-    return Found(found["trusted"], dict(found["extensions"]), found["own"])
+    return DatabaseFacts(found["trusted"], dict(found["extensions"]), found["own"])
 
 
 @dataclass(frozen=True)
@@ -72,7 +72,7 @@ class Staging:
         new = identifier(self.name)
         return f"DROP DATABASE IF EXISTS {new} WITH (FORCE);\nDROP DATABASE IF EXISTS {self._old} WITH (FORCE);\nDROP ROLE IF EXISTS {new};\n"
 
-    def create(self, enable: plan.Plan, found: Found) -> str:
+    def create(self, enable: plan.Plan, found: DatabaseFacts) -> str:
         """Create role and database. The extensions come now, because the administrator must run no script in a database that the dump has touched."""
         new = identifier(self.name)
         script = f"CREATE ROLE {new};\nGRANT {new} TO CURRENT_USER;\n{enable.script()}CREATE DATABASE {new} OWNER {new} CONNECTION LIMIT 0;\n"

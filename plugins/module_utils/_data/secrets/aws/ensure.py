@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import value
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import Request, Secret
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.read import Found, ids, read
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.read import LiveSecret, ids, read
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import share
 
 _SERVICE = "secretsmanager"
@@ -40,7 +40,7 @@ class Plan:
     before: Mapping[str, Any]
     after: Mapping[str, Any]
     steps: tuple[Step, ...]
-    found: Found
+    found: LiveSecret
 
 
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
@@ -70,17 +70,17 @@ def _converge(aws: Aws, request: Request, check_mode: bool) -> Result:
     )
 
 
-def _plans(aws: Aws, request: Request, found: Mapping[str, Found]) -> list[Plan]:
+def _plans(aws: Aws, request: Request, found: Mapping[str, LiveSecret]) -> list[Plan]:
     return [_present(aws, secret, found.get(secret.name), request) for secret in request.secrets]
 
 
-def _present(aws: Aws, secret: Secret, found: Found | None, request: Request) -> Plan:
+def _present(aws: Aws, secret: Secret, found: LiveSecret | None, request: Request) -> Plan:
     # The value of a secret that is being deleted can't be read before it is restored; assume that it has not changed.
     text = None if found and found.deleted_on else value.wanted(secret, found.text if found else None)
     wanted_tags = tags.wanted(found.tags if found else {}, secret.tags, request.purge_tags)
     after = _wanted(secret, text, found) | {"tags": wanted_tags}
     if found is None:
-        made = Found(LATER, version=LATER if text is not None else "")
+        made = LiveSecret(LATER, version=LATER if text is not None else "")
         return Plan(secret.name, {}, after, tuple(_create(secret, text)), made)
     before = _state(aws, secret, found)
     steps = tuple(_update(secret, text, found, before, after))
@@ -89,7 +89,7 @@ def _present(aws: Aws, secret: Secret, found: Found | None, request: Request) ->
     return Plan(secret.name, before, after, steps, found)
 
 
-def _wanted(secret: Secret, text: str | None, found: Found | None) -> dict[str, Any]:
+def _wanted(secret: Secret, text: str | None, found: LiveSecret | None) -> dict[str, Any]:
     """Return the requested settings to compare. Leave out options that are not set."""
     state: dict[str, Any] = {}
     if secret.has_value:
@@ -106,7 +106,7 @@ def _wanted(secret: Secret, text: str | None, found: Found | None) -> dict[str, 
     return state
 
 
-def _state(aws: Aws, secret: Secret, found: Found) -> dict[str, Any]:
+def _state(aws: Aws, secret: Secret, found: LiveSecret) -> dict[str, Any]:
     """Return the same settings as they are."""
     state: dict[str, Any] = {}
     if secret.has_value:
@@ -140,7 +140,7 @@ def _policy(secret: Secret) -> Step:
     return Step(f"remove the policy of secret {secret.name}", _SERVICE, "delete_resource_policy", {"SecretId": secret.name})
 
 
-def _update(secret: Secret, text: str | None, found: Found, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Step]:
+def _update(secret: Secret, text: str | None, found: LiveSecret, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Step]:
     name, differs = secret.name, {key for key in after if before[key] != after[key]}
     settings = {"Description": secret.description} if "description" in differs else {}
     settings |= {"KmsKeyId": secret.kms_key} if "kms_key" in differs else {}
@@ -193,7 +193,7 @@ def _name_is_taken(error: SlipwayError) -> bool:
     return error.facts.get("code") == "InvalidRequestException" and "scheduled for deletion" in error.message
 
 
-def _absent(aws: Aws, request: Request, found: Mapping[str, Found], check_mode: bool) -> Result:
+def _absent(aws: Aws, request: Request, found: Mapping[str, LiveSecret], check_mode: bool) -> Result:
     plans = [_gone(secret.name, found[secret.name], request) for secret in request.secrets if secret.name in found]
     if not check_mode:
         aws.together(lambda plan: take(aws, plan.steps), plans)
@@ -206,7 +206,7 @@ def _absent(aws: Aws, request: Request, found: Mapping[str, Found], check_mode: 
     )
 
 
-def _gone(name: str, found: Found, request: Request) -> Plan:
+def _gone(name: str, found: LiveSecret, request: Request) -> Plan:
     """Plan a deletion. Leave a secret alone that is already being deleted, unless it should be gone at once."""
     if found.deleted_on and request.recovery_days:
         return Plan(name, {}, {}, (), found)

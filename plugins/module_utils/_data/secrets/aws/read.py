@@ -19,7 +19,7 @@ _AT_ONCE = 20  # BatchGetSecretValue, SecretIdList
 
 
 @dataclass(frozen=True)
-class Found:
+class LiveSecret:
     """Existing secret. ``version``, ``previous``: ids, "" for none. ``deleted_on``: day of its scheduled deletion. ``text``: None if not read or without value.
 
     Binary values have "" as text: there is a value, but not one of ours.
@@ -37,7 +37,7 @@ class Found:
     text: str | None = field(default=None, repr=False)
 
 
-def read(aws: Aws, request: Request) -> dict[str, Found]:
+def read(aws: Aws, request: Request) -> dict[str, LiveSecret]:
     """Return the existing secrets by name. Raises ``Conflict`` for a replica of another region's secret."""
     looked = aws.together(lambda secret: _described(aws, secret, request), request.secrets)
     found = {secret.name: there for secret, there in zip(request.secrets, looked, strict=True) if there}
@@ -49,7 +49,7 @@ def read(aws: Aws, request: Request) -> dict[str, Found]:
     return found
 
 
-def below(aws: Aws, prefix: str, known: Sequence[str]) -> dict[str, Found]:
+def below(aws: Aws, prefix: str, known: Sequence[str]) -> dict[str, LiveSecret]:
     """Return the secrets with a value whose names begin with ``prefix``, by the rest. The ``known`` ones count even if the list lacks them."""
     listed = aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [prefix]}])
     names = sorted({*(each["Name"] for each in listed if each["Name"].startswith(prefix)), *(prefix + name for name in known)})
@@ -67,7 +67,7 @@ def ids(aws: Aws, request: Request) -> dict[str, str]:
     return {name: id_ for name, id_ in found.items() if name in named or id_ in wanted}
 
 
-def _described(aws: Aws, secret: Secret, request: Request) -> Found | None:
+def _described(aws: Aws, secret: Secret, request: Request) -> LiveSecret | None:
     item = aws.find("secretsmanager", "describe_secret", SecretId=secret.name)
     if item is None:
         return None
@@ -77,7 +77,7 @@ def _described(aws: Aws, secret: Secret, request: Request) -> Found | None:
     policy = None
     if request.present and secret.policy is not None and not going:
         policy = aws.call("secretsmanager", "get_resource_policy", SecretId=secret.name).get("ResourcePolicy")
-    return Found(
+    return LiveSecret(
         arn=item["ARN"],
         description=item.get("Description") or "",
         kms_key=item.get("KmsKeyId") or "",

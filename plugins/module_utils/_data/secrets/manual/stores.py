@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.vault import settings
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import ensure, options, read
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import SecretSpec
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import ensure as vault
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import former
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault.kv import INDEX, Folder
@@ -78,7 +78,7 @@ class InCluster:
         return found.data.get(ENTRY) if found else None
 
     def put(self, name: str, value: str, check_mode: bool) -> bool:
-        changes = store.plan([Wanted(name, {ENTRY: value}, source=self.source)], (), "", store.read(self.client, namespace=self.namespace)).changes
+        changes = store.plan([SecretSpec(name, {ENTRY: value}, source=self.source)], (), "", store.read(self.client, namespace=self.namespace)).changes
         if not check_mode:
             store.write(self.client, changes)
         return bool(changes)

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import ALPHABET, LENGTH, FromFile, Generator
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, NAMESPACE, Delivery, Stored, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, NAMESPACE, Delivery, SecretSpec, Stored
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID, Resource, share
 
 KNOWN_LATER = "known-after-apply"
@@ -23,7 +23,7 @@ KNOWN_LATER = "known-after-apply"
 class Request:
     """``store``: namespace of the store."""
 
-    secrets: tuple[Wanted, ...] = ()
+    secrets: tuple[SecretSpec, ...] = ()
     deliveries: tuple[Delivery, ...] = ()
     set_name: str = ""
     store: str = NAMESPACE
@@ -51,10 +51,10 @@ class Result:
         return {"before": _lines(self.before), "after": _lines(self.after)}
 
 
-def wanted(item: Mapping[str, Any]) -> Wanted:
+def wanted(item: Mapping[str, Any]) -> SecretSpec:
     """Convert a secret from the module's arguments. Without any content, it gets the single generated entry ``value``."""
     unspecified = not (item.get("values") or item.get("generate") or item.get("compose"))
-    return Wanted(
+    return SecretSpec(
         name=item["name"],
         values={key: str(value) for key, value in (item.get("values") or {}).items()},
         generate={key: generator(spec) for key, spec in ({"value": {}} if unspecified else item.get("generate") or {}).items()},

@@ -29,7 +29,7 @@ BINDING = "servicebinding.io/"
 
 
 @dataclass(frozen=True)
-class Wanted:
+class SecretSpec:
     """A requested secret. ``renew``: generated keys that get a new value now. ``id``: requests with the same one may be a single secret.
 
     ``source``: the provider that decides its value.

@@ -26,8 +26,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
     STORE,
     VERSION,
     Delivery,
+    SecretSpec,
     Stored,
-    Wanted,
     from_object,
     to_object,
 )
@@ -83,7 +83,9 @@ class Plan:
         return tuple(change for change in (*self.secrets, *self.copies) if change.action != "unchanged")
 
 
-def plan(wanted: Sequence[Wanted], deliveries: Sequence[Delivery], set_name: str, state: State, random: Random | None = None, foresee: bool = False) -> Plan:
+def plan(
+    wanted: Sequence[SecretSpec], deliveries: Sequence[Delivery], set_name: str, state: State, random: Random | None = None, foresee: bool = False
+) -> Plan:
     """Compute the changes after which these secrets exist and this set has exactly these copies.
 
     With ``foresee`` (check mode), assume that an earlier task would have created the secrets that the store lacks.
@@ -102,7 +104,7 @@ def plan(wanted: Sequence[Wanted], deliveries: Sequence[Delivery], set_name: str
     return Plan(stored, (*copies, *gone), tuple(deliveries))
 
 
-def _secret(wanted: Wanted, state: State, random: Random) -> Change:
+def _secret(wanted: SecretSpec, state: State, random: Random) -> Change:
     before = state.store.get(wanted.name)
     kept = {key: value for key, value in (before.data.items() if before else ()) if key not in wanted.renew}
     data = content.build(wanted.values, wanted.generate, wanted.compose, kept, random.choose)

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import content, store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import KNOWN_LATER, Request, Result, carry_out, joined
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, Stored, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, SecretSpec, Stored
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import former
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault.former import VAULT, Former
@@ -27,7 +27,7 @@ class Step:
     """A requested secret, what Vault has of it, and what the environment had before."""
 
     folder: Folder
-    wanted: Wanted
+    wanted: SecretSpec
     seen: Secret
     old: Former
 
@@ -61,8 +61,8 @@ class Step:
             return f"Vault lacks {title} or an entry of it, and gets the value that runs. For a new one: {self.folder.command('put', self.name)} @FILE"
         return ""
 
-    def mirror(self, now: Secret) -> Wanted:
-        return Wanted(self.name, self.entries(now), type=self.wanted.type, labels=self.wanted.labels, source=VAULT)
+    def mirror(self, now: Secret) -> SecretSpec:
+        return SecretSpec(self.name, self.entries(now), type=self.wanted.type, labels=self.wanted.labels, source=VAULT)
 
     def _differs(self, keys: Sequence[str]) -> Conflict:
         name = self.name
@@ -111,15 +111,15 @@ def _binding(folder: Folder, binding: Stored, seen: Secret, indexed: bool) -> St
     """A password must change together with its server, so the cluster decides it, and Vault follows."""
     if seen.version and not indexed and _VERSION not in seen.entries:
         raise Conflict(f"{folder.title(binding.name)} in Vault is not Slipway's, and a login would replace it: write another {folder.settings.where}.path")
-    return Step(folder, Wanted(binding.name, {**binding.data, _VERSION: binding.version}), seen, Former())
+    return Step(folder, SecretSpec(binding.name, {**binding.data, _VERSION: binding.version}), seen, Former())
 
 
-def _unasked(request: Request, old: Mapping[str, Former]) -> Iterator[Wanted]:
+def _unasked(request: Request, old: Mapping[str, Former]) -> Iterator[SecretSpec]:
     """Yield the secrets that move although nobody asks for them now, such as the password of the backups."""
     asked = {each.name for each in request.secrets}
     for name, each in sorted(old.items()):
         if each.moves_unasked and name not in asked:
-            yield Wanted(name, labels={ID: each.id} if each.id else {})
+            yield SecretSpec(name, labels={ID: each.id} if each.id else {})
 
 
 def put(folder: Folder, name: str, entries: Entries, id_: str, check_mode: bool) -> bool:

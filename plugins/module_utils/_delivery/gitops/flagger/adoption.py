@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME, PRIMARY, id_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.consumers import secret_names
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import Place
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import UNTRACKED
 
 _DEPLOYMENT, _SERVICE, _SECRET = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["", "v1", "Service"], BUILT_IN["", "v1", "Secret"]
@@ -36,7 +36,9 @@ _OF_FLUX = "kustomize.toolkit.fluxcd.io/name"
 _SECONDS = 600.0
 
 
-def before_commit(place: Place, namespace: str, manifests: Sequence[Object], files: Mapping[str, bool], check_mode: bool, progress: Progress) -> list[str]:
+def before_commit(
+    place: FlaggerSettings, namespace: str, manifests: Sequence[Object], files: Mapping[str, bool], check_mode: bool, progress: Progress
+) -> list[str]:
     """Check and prepare the cluster, and return warnings. ``files``: those that the commit changes, each with whether it stays."""
     leaving = sorted(path.split("/")[-2] for path, stays in files.items() if path.endswith("/canary.yaml") and not stays)
     if not leaving and all(each["kind"] != CANARY.kind for each in manifests):
@@ -68,7 +70,7 @@ class _Handover:
     manifests: Sequence[Object]
     progress: Progress
 
-    def check(self, place: Place) -> list[str]:
+    def check(self, place: FlaggerSettings) -> list[str]:
         """Raise an error if the commit would break a service. Return warnings."""
         for name in self._leaving():
             target, canary = self.client.get(_DEPLOYMENT, self.namespace, name), self._canaries.get(name)
@@ -103,7 +105,7 @@ class _Handover:
         taken = {name for name, selector in services.items() if selector == {NAME: name + PRIMARY}}
         return sorted(name for name in {*taken, *self._canaries} if not self._wanted(CANARY.kind, name))
 
-    def _about_flagger(self, place: Place) -> Iterator[str]:
+    def _about_flagger(self, place: FlaggerSettings) -> Iterator[str]:
         """Compare a team's own Flagger with the one that the manifests expect. Its kustomization has the name, but not the label of its chart."""
         with suppress(Denied):  # a pipeline may only have rights in its own namespaces
             found = self.client.find(_DEPLOYMENT, labels=f"{NAME}=flagger") or self.client.find(_DEPLOYMENT, fields="metadata.name=flagger")

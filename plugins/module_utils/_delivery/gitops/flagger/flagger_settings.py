@@ -13,7 +13,7 @@ TESTER = "flagger-loadtester"
 
 
 @dataclass(frozen=True)
-class Place:
+class FlaggerSettings:
     """The module's documentation describes the fields."""
 
     namespace: str = "flagger-system"
@@ -31,5 +31,5 @@ class Place:
     kubeconfig: str = ""
 
     @classmethod
-    def of(cls, given: Mapping[str, Any] | None) -> Place:
+    def of(cls, given: Mapping[str, Any] | None) -> FlaggerSettings:
         return cls(**{name: value for name, value in (given or {}).items() if value is not None})

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.part
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY, MARK
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.analysis import LOGIN, Analysis
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER, Place
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER, FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT, name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.network import NAMESPACE_LABEL
@@ -38,7 +38,7 @@ class Carried(NamedTuple):
     warnings: list[str]
 
 
-def carry(manifests: Sequence[Object], services: Mapping[str, Mapping[str, Any]], place: Place) -> Carried:
+def carry(manifests: Sequence[Object], services: Mapping[str, Mapping[str, Any]], place: FlaggerSettings) -> Carried:
     """Return the manifests with Flagger's objects. A service that Flagger can't take stays as it is, with a warning."""
     found, left, warnings = list(manifests), dict(services), list[str]()
     for name, described in sorted(services.items()):
@@ -64,7 +64,7 @@ class _Service:
     name: str
     manifests: Sequence[Object]
     described: Mapping[str, Any]
-    place: Place
+    place: FlaggerSettings
 
     def obstacle(self) -> str:
         """Return the reason why the service would break under Flagger, or ""."""
@@ -266,7 +266,7 @@ class _Service:
         }
 
 
-def _admissions(place: Place) -> Iterator[Object]:
+def _admissions(place: FlaggerSettings) -> Iterator[Object]:
     """Admit Flagger to the metrics and to the load tester, in those namespaces that Slipway has closed."""
     metrics = {NAME: "metrics", "app.kubernetes.io/component": "observability"}
     flagger = {"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: place.namespace}}}

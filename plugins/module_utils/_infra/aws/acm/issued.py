@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.ce
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.options import IDENTITY
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import ensure as route53
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import options, zones
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import Place
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import ZoneSelector
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import Record, host
 
 _DOMAIN = re.compile(r"(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
@@ -49,7 +49,7 @@ class Request:
     present: bool = True
     key_algorithm: str = "RSA_2048"
     transparency_logging: bool | None = None
-    place: Place | None = None
+    place: ZoneSelector | None = None
     tags: Mapping[str, str] = field(default_factory=dict)
     purge_tags: bool = False
     wait: bool = True
@@ -82,7 +82,7 @@ def request(params: Mapping[str, Any]) -> Request:
         present=present,
         key_algorithm=params["key_algorithm"] or "RSA_2048",
         transparency_logging=params["transparency_logging"],
-        place=Place(params["zone_id"].removeprefix("/hostedzone/"), zone) if has_zone else None,
+        place=ZoneSelector(params["zone_id"].removeprefix("/hostedzone/"), zone) if has_zone else None,
         tags=texts(params["tags"]),
         purge_tags=params["purge_tags"],
         wait=params["wait"],
@@ -109,7 +109,7 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     return _present(aws, request, found, now, check_mode)
 
 
-def _present(aws: Aws, request: Request, found: Found, now: Mapping[str, Any] | None, check_mode: bool) -> Result:
+def _present(aws: Aws, request: Request, found: CertificateMatches, now: Mapping[str, Any] | None, check_mode: bool) -> Result:
     state = State()
     if found.chosen is None:
         state.after = {"names": list(request.names), "key_algorithm": request.key_algorithm, "tags": dict(request.tags)}
@@ -160,7 +160,9 @@ def _tags(request: Request, chosen: Listed, state: State) -> None:
     state.steps += certificates.tag_steps(request.domain, chosen.arn, chosen.tags, after)
 
 
-def _validated(aws: Aws, request: Request, found: Found, arn: str, now: Mapping[str, Any] | None, state: State, done: list[str], check_mode: bool) -> Result:
+def _validated(
+    aws: Aws, request: Request, found: CertificateMatches, arn: str, now: Mapping[str, Any] | None, state: State, done: list[str], check_mode: bool
+) -> Result:
     """Set the validation records in the zone and, if the task waits, wait until ACM has issued the certificate."""
     pending = now is None or now["Status"] == "PENDING_VALIDATION"
     if pending and arn != LATER:
@@ -180,7 +182,7 @@ def _validated(aws: Aws, request: Request, found: Found, arn: str, now: Mapping[
     return _result(request, found, arn, now, state, done)
 
 
-def _result(request: Request, found: Found, arn: str, now: Mapping[str, Any] | None, state: State, done: list[str]) -> Result:
+def _result(request: Request, found: CertificateMatches, arn: str, now: Mapping[str, Any] | None, state: State, done: list[str]) -> Result:
     records = _validation_records(now) if now else ()
     ends = now.get("NotAfter") if now else None
     return Result(
@@ -212,7 +214,7 @@ class Listed:
 
 
 @dataclass(frozen=True)
-class Found:
+class CertificateMatches:
     """``ours``: all certificates with the domain and our tags. ``chosen``: the one to manage. ``others``: names on all other certificates."""
 
     ours: tuple[Listed, ...] = ()
@@ -220,14 +222,14 @@ class Found:
     others: frozenset[str] = frozenset()
 
 
-def _find(aws: Aws, request: Request) -> Found:
+def _find(aws: Aws, request: Request) -> CertificateMatches:
     listed = [_listed(each) for each in certificates.summaries(aws)]
     named = [each for each in listed if request.domain in each.names and each.type == "AMAZON_ISSUED"]
     tagged = aws.together(lambda each: certificates.tags_of(aws, each.arn), named)
     ours = [Listed(**{**vars(each), "tags": its}) for each, its in zip(named, tagged, strict=True) if request.identity.items() <= its.items()]
     arns = {each.arn for each in ours}
     others = frozenset(name for each in listed if each.arn not in arns for name in each.names)
-    return Found(tuple(ours), _choose(aws, request, ours) if request.present else None, others)
+    return CertificateMatches(tuple(ours), _choose(aws, request, ours) if request.present else None, others)
 
 
 def _listed(item: Mapping[str, Any]) -> Listed:
@@ -307,7 +309,7 @@ def _failure(certificate: Mapping[str, Any]) -> str:
     return f"{reason}: {_REASONS.get(reason, 'see the ACM User Guide, troubleshooting')}" if reason else "ACM gives no reason"
 
 
-def _absent(aws: Aws, request: Request, found: Found, check_mode: bool) -> Result:
+def _absent(aws: Aws, request: Request, found: CertificateMatches, check_mode: bool) -> Result:
     """Delete all certificates with the domain and our tags. Without such tags, refuse if there are several."""
     if not request.identity and len(found.ours) > 1:
         arns = ", ".join(sorted(each.arn for each in found.ours))
@@ -335,7 +337,7 @@ def _absent(aws: Aws, request: Request, found: Found, check_mode: bool) -> Resul
     )
 
 
-def _unshared(details: list[dict[str, Any]], found: Found) -> tuple[Record, ...]:
+def _unshared(details: list[dict[str, Any]], found: CertificateMatches) -> tuple[Record, ...]:
     """Return the records that no other certificate of this region needs for its renewal: certificates for one name share them."""
     kept = {_base(name) for name in found.others}
     by_name: dict[str, Record] = {}

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import rules
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.options import Repository, Request
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.read import Found, read
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.read import LiveRepository, read
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.rules import Plan
 
 
@@ -44,17 +44,17 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     )
 
 
-def _named(name: str, found: Found | None) -> dict[str, str]:
+def _named(name: str, found: LiveRepository | None) -> dict[str, str]:
     return {"name": name, "arn": found.arn if found else LATER, "uri": found.uri if found else LATER}
 
 
-def _apply(aws: Aws, plan: Plan) -> Found | None:
+def _apply(aws: Aws, plan: Plan) -> LiveRepository | None:
     """Make the plan's calls, and return the repository if it was created."""
     made = None
     for step in plan.steps:
         if step.operation == "create_repository":
             item = aws.call(step.service, step.operation, **step.parameters)["repository"]
-            made = Found(plan.name, item["repositoryArn"], item["repositoryUri"], "", (), False, "", "")
+            made = LiveRepository(plan.name, item["repositoryArn"], item["repositoryUri"], "", (), False, "", "")
         else:
             take(aws, [step], _principal_is_new)
     return made
@@ -65,7 +65,7 @@ def _principal_is_new(error: SlipwayError) -> bool:
     return error.facts.get("code") == "InvalidParameterException" and "rincipal" in error.message
 
 
-def _absent(aws: Aws, wanted: Repository, found: Found | None, request: Request) -> Plan:
+def _absent(aws: Aws, wanted: Repository, found: LiveRepository | None, request: Request) -> Plan:
     if found is None:
         return Plan(wanted.name, {}, {})
     if found.images and request.keep_images:
@@ -76,7 +76,7 @@ def _absent(aws: Aws, wanted: Repository, found: Found | None, request: Request)
     return Plan(found.name, {"arn": found.arn}, {}, (step,))
 
 
-def _present(aws: Aws, wanted: Repository, found: Found | None, request: Request) -> Plan:
+def _present(aws: Aws, wanted: Repository, found: LiveRepository | None, request: Request) -> Plan:
     _unchangeable(aws, wanted, found)
     after = _state(wanted, tags.wanted(found.tags if found else {}, wanted.tags, request.purge_tags))
     if found is None:
@@ -85,7 +85,7 @@ def _present(aws: Aws, wanted: Repository, found: Found | None, request: Request
     return Plan(wanted.name, before, after, tuple(_update(wanted, found, before, after)))
 
 
-def _unchangeable(aws: Aws, wanted: Repository, found: Found | None) -> None:
+def _unchangeable(aws: Aws, wanted: Repository, found: LiveRepository | None) -> None:
     if found and wanted.encryption and wanted.encryption != found.encryption:
         present, want = found.encryption, wanted.encryption
     elif found and wanted.kms_key and not keys.same(aws, wanted.kms_key, found.kms_key):
@@ -99,7 +99,7 @@ def _unchangeable(aws: Aws, wanted: Repository, found: Found | None) -> None:
     )
 
 
-def _state(wanted: Repository, its_tags: Mapping[str, str], found: Found | None = None) -> dict[str, Any]:
+def _state(wanted: Repository, its_tags: Mapping[str, str], found: LiveRepository | None = None) -> dict[str, Any]:
     """Return the settings to compare, from ``found`` or, without it, from ``wanted``. Leave out options that are not set."""
     source = found or wanted
     state: dict[str, Any] = {"tag_mutability": source.mutability, "mutable_tags": list(source.mutable_tags), "scan_on_push": source.scan_on_push}
@@ -146,7 +146,7 @@ def _policy(wanted: Repository) -> Step:
     return Step(f"remove the policy of {wanted.name}", "ecr", "delete_repository_policy", {"repositoryName": wanted.name})
 
 
-def _update(wanted: Repository, found: Found, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Step]:
+def _update(wanted: Repository, found: LiveRepository, before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[Step]:
     differs = {key for key in after if before[key] != after[key]}
     name = wanted.name
     if differs & {"tag_mutability", "mutable_tags"}:

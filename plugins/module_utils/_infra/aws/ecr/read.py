@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.op
 
 
 @dataclass(frozen=True)
-class Found:
+class LiveRepository:
     """Repository in AWS. ``lifecycle`` and ``policy``: {} if there is none or if it was not requested."""
 
     name: str
@@ -32,7 +32,7 @@ class Found:
     images: bool = False
 
 
-def read(aws: Aws, request: Request) -> dict[str, Found]:
+def read(aws: Aws, request: Request) -> dict[str, LiveRepository]:
     """Return the repositories of the request that exist, by name."""
     wanted = {each.name: each for each in request.repositories}
     if not wanted:
@@ -43,7 +43,7 @@ def read(aws: Aws, request: Request) -> dict[str, Found]:
     return {each.name: each for each in found}
 
 
-def _found(aws: Aws, item: Mapping[str, Any], wanted: Repository, request: Request) -> Found:
+def _found(aws: Aws, item: Mapping[str, Any], wanted: Repository, request: Request) -> LiveRepository:
     name, arn = item["repositoryName"], item["repositoryArn"]
     encryption = item.get("encryptionConfiguration") or {}
     lifecycle = policy = None
@@ -51,7 +51,7 @@ def _found(aws: Aws, item: Mapping[str, Any], wanted: Repository, request: Reque
         lifecycle = aws.find("ecr", "get_lifecycle_policy", repositoryName=name)
     if request.present and wanted.policy is not None:
         policy = aws.find("ecr", "get_repository_policy", repositoryName=name)
-    return Found(
+    return LiveRepository(
         name=name,
         arn=arn,
         uri=item["repositoryUri"],

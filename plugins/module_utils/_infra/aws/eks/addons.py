@@ -52,7 +52,7 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     return Result(result.before, result.after, result.actions, tuple(shown), warnings)
 
 
-def _found(aws: Aws, params: Mapping[str, Any], asked: list[Wanted], check_mode: bool) -> dict[str, Mapping[str, Any] | None]:
+def _found(aws: Aws, params: Mapping[str, Any], asked: list[AddonSpec], check_mode: bool) -> dict[str, Mapping[str, Any] | None]:
     """Return the requested add-ons as DescribeAddon describes them, once none of them is changing."""
     cluster, missing_is_fine = params["cluster"], check_mode or params["state"] == "absent"
     there = resources.listed(aws, cluster, "list_addons", "addons", missing_is_fine=missing_is_fine)
@@ -64,12 +64,12 @@ def _describe(aws: Aws, cluster: str, name: str) -> Mapping[str, Any] | None:
     return answer["addon"] if answer else None
 
 
-def _changes(aws: Aws, params: Mapping[str, Any], asked: list[Wanted], found: Mapping[str, Any]) -> list[Change]:
+def _changes(aws: Aws, params: Mapping[str, Any], asked: list[AddonSpec], found: Mapping[str, Any]) -> list[Change]:
     """Plan all changes, so that everything that can be refused is refused before the first write."""
     tags = texts(params["tags"])
     kubernetes = params["cluster_version"] or _kubernetes(aws, params["cluster"], asked, found)
 
-    def one(each: Wanted) -> Change:
+    def one(each: AddonSpec) -> Change:
         there = found[each.name]
         version = _version(aws, each, there, kubernetes)
         roles = _roles(aws, params["cluster"], there) if there and each.pod_identity is not None else {}
@@ -82,7 +82,7 @@ def _changes(aws: Aws, params: Mapping[str, Any], asked: list[Wanted], found: Ma
     return aws.together(one, asked)
 
 
-def _kubernetes(aws: Aws, cluster: str, asked: list[Wanted], found: Mapping[str, Any]) -> str:
+def _kubernetes(aws: Aws, cluster: str, asked: list[AddonSpec], found: Mapping[str, Any]) -> str:
     """Return the cluster's Kubernetes version; "" if it is not needed or if there is no cluster yet."""
     if all(found[each.name] and each.version in (None, found[each.name]["addonVersion"]) for each in asked):
         return ""
@@ -90,7 +90,7 @@ def _kubernetes(aws: Aws, cluster: str, asked: list[Wanted], found: Mapping[str,
     return str(answer["cluster"]["version"]) if answer else ""
 
 
-def _version(aws: Aws, each: Wanted, there: Mapping[str, Any] | None, kubernetes: str) -> str | None:
+def _version(aws: Aws, each: AddonSpec, there: Mapping[str, Any] | None, kubernetes: str) -> str | None:
     """Return the version to install; None to leave it. A new add-on gets EKS's default unless the task names a version."""
     now = str(there["addonVersion"]) if there else ""
     asked = each.version or (None if there else catalogue.DEFAULT)
@@ -144,7 +144,7 @@ def _ready(aws: Aws, cluster: str, name: str, timeout: float) -> Mapping[str, An
     return until_done(aws, f"add-on {name}", look, timeout)
 
 
-def _remove(aws: Aws, params: Mapping[str, Any], asked: list[Wanted], found: Mapping[str, Any], check_mode: bool) -> Result:
+def _remove(aws: Aws, params: Mapping[str, Any], asked: list[AddonSpec], found: Mapping[str, Any], check_mode: bool) -> Result:
     there = [each for each in asked if found[each.name]]
     before = {each.name: seen(found[each.name], {}) for each in there}
     if not check_mode:
@@ -152,7 +152,7 @@ def _remove(aws: Aws, params: Mapping[str, Any], asked: list[Wanted], found: Map
     return Result(before, {}, tuple(f"delete {each.name}" for each in there))
 
 
-def _delete(aws: Aws, params: Mapping[str, Any], each: Wanted) -> None:
+def _delete(aws: Aws, params: Mapping[str, Any], each: AddonSpec) -> None:
     """Delete an add-on and wait until it is gone: before that, neither can it be created again nor the cluster be deleted."""
     where = {"clusterName": params["cluster"], "addonName": each.name}
     aws.find("eks", "delete_addon", **where, **({"preserve": True} if each.preserve else {}))
@@ -172,7 +172,7 @@ def _shown(name: str, found: Mapping[str, Any]) -> dict[str, str]:
 
 
 @dataclass(frozen=True)
-class Wanted:
+class AddonSpec:
     """None: leave the setting alone. ``conflicts``: as in the API."""
 
     name: str
@@ -188,7 +188,7 @@ class Wanted:
 class Change:
     """Change of an add-on. ``parameters``: of CreateAddon or UpdateAddon, without the names. ``recreate``: its creation failed, so delete it first."""
 
-    wanted: Wanted
+    wanted: AddonSpec
     before: dict[str, Any]
     after: dict[str, Any]
     found: Mapping[str, Any] | None = None
@@ -200,7 +200,7 @@ class Change:
         return self.before != self.after
 
 
-def wanted(addons: list[dict[str, Any]]) -> list[Wanted]:
+def wanted(addons: list[dict[str, Any]]) -> list[AddonSpec]:
     """Return the add-ons of the option. Raises ``InvalidInput``."""
     names = [each["name"] for each in addons]
     twice = repeated(names)
@@ -209,12 +209,12 @@ def wanted(addons: list[dict[str, Any]]) -> list[Wanted]:
     return [_wanted(each) for each in addons]
 
 
-def _wanted(option: Mapping[str, Any]) -> Wanted:
+def _wanted(option: Mapping[str, Any]) -> AddonSpec:
     pairs = option["pod_identity"]
     roles = None if pairs is None else {each["service_account"]: each["role_arn"] for each in pairs}
     if pairs is not None and roles is not None and len(roles) < len(pairs):
         raise InvalidInput(f"addons: pod_identity of {option['name']} lists a service account twice; each can have one role")
-    return Wanted(option["name"], option["version"], option["configuration"], option["conflicts"].upper(), roles, option["namespace"], option["preserve"])
+    return AddonSpec(option["name"], option["version"], option["configuration"], option["conflicts"].upper(), roles, option["namespace"], option["preserve"])
 
 
 def configuration_of(text: str | None) -> Any:
@@ -243,7 +243,7 @@ def seen(found: Mapping[str, Any], roles: Associations) -> dict[str, Any]:
     }
 
 
-def change(asked: Wanted, version: str | None, found: Mapping[str, Any] | None, roles: Associations, tags: Mapping[str, str], purge_tags: bool) -> Change:
+def change(asked: AddonSpec, version: str | None, found: Mapping[str, Any] | None, roles: Associations, tags: Mapping[str, str], purge_tags: bool) -> Change:
     """Return the change. ``version``: resolved; None to leave it. Raises ``Conflict`` for another namespace, which EKS can't change."""
     settings: dict[str, Any] = {"version": version, "configuration": asked.configuration, "pod_identity": asked.pod_identity, "namespace": asked.namespace}
     settings = {key: dict(value) if isinstance(value, Mapping) else value for key, value in settings.items() if value is not None}
@@ -264,7 +264,7 @@ def change(asked: Wanted, version: str | None, found: Mapping[str, Any] | None, 
     return Change(asked, before, after, found, _update(before, after, asked, found))
 
 
-def _update(before: Mapping[str, Any], after: Mapping[str, Any], asked: Wanted, found: Mapping[str, Any]) -> dict[str, Any]:
+def _update(before: Mapping[str, Any], after: Mapping[str, Any], asked: AddonSpec, found: Mapping[str, Any]) -> dict[str, Any]:
     """Return the parameters of UpdateAddon; {} if only tags differ. A role or configuration that is left out is reset to its default, so send both."""
     differing = {key: value for key, value in after.items() if key != "tags" and before[key] != value}
     if not differing:
@@ -273,7 +273,7 @@ def _update(before: Mapping[str, Any], after: Mapping[str, Any], asked: Wanted, 
     return kept | {"addonVersion": after.get("version", found.get("addonVersion"))} | _members(differing, asked)
 
 
-def _members(settings: Mapping[str, Any], asked: Wanted) -> dict[str, Any]:
+def _members(settings: Mapping[str, Any], asked: AddonSpec) -> dict[str, Any]:
     members: dict[str, Any] = {"resolveConflicts": asked.conflicts}
     if settings.get("version"):
         members["addonVersion"] = settings["version"]

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, eventually, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import insights, plan, resources, state
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import Wanted, of
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec, of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import Offered, Support, offered
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import (
     PROPAGATION,
@@ -88,7 +88,7 @@ def find(aws: Aws, name: str) -> Mapping[str, Any] | None:
     return answer["cluster"] if answer else None
 
 
-def _make(aws: Aws, wanted: Wanted, versions: Offered, check_mode: bool) -> Result:
+def _make(aws: Aws, wanted: ClusterSpec, versions: Offered, check_mode: bool) -> Result:
     plan_ = plan.make(wanted, versions, aws.region)
     result = Result({}, {wanted.name: plan_.after}, ("create",), wanted.name, warnings=tuple(step.warning for step in plan_.steps if step.warning))
     if check_mode:
@@ -103,7 +103,7 @@ def _make(aws: Aws, wanted: Wanted, versions: Offered, check_mode: bool) -> Resu
     return _facts(result, _active(aws, wanted), versions)
 
 
-def _change(aws: Aws, wanted: Wanted, found: Mapping[str, Any], versions: Offered, check_mode: bool) -> Result:
+def _change(aws: Aws, wanted: ClusterSpec, found: Mapping[str, Any], versions: Offered, check_mode: bool) -> Result:
     now = state.seen(found)
     key = wanted.settings.get("kms_key")
     if key and now["kms_key"] and same(aws, key, now["kms_key"]):
@@ -136,7 +136,7 @@ def _warn(aws: Aws, name: str, step: plan.Step) -> None:
         aws.progress(f"cluster {name}, {step.what}: {step.warning}")
 
 
-def _readiness(aws: Aws, wanted: Wanted, now: str, version: str, check_mode: bool) -> list[str]:
+def _readiness(aws: Aws, wanted: ClusterSpec, now: str, version: str, check_mode: bool) -> list[str]:
     """Refuse an upgrade that the cluster is not ready for, and return warnings. Check mode reads EKS's latest findings: a new check would be a request
     that changes something.
     """
@@ -173,7 +173,7 @@ def _refuse_other_vpc(aws: Aws, plan_: plan.Plan, found: Mapping[str, Any]) -> N
         raise Conflict(f"subnets: {', '.join(foreign)} are not in {vpc}, the cluster's VPC, which can't change; use subnets of that VPC")
 
 
-def _active(aws: Aws, wanted: Wanted) -> Mapping[str, Any]:
+def _active(aws: Aws, wanted: ClusterSpec) -> Mapping[str, Any]:
     found = settled(aws, f"cluster {wanted.name}", lambda: find(aws, wanted.name), wanted.timeout, MOVING)
     if found and found["status"] == "ACTIVE":
         return found
@@ -206,7 +206,7 @@ def _facts(result: Result, found: Mapping[str, Any], versions: Offered) -> Resul
     )
 
 
-def _remove(aws: Aws, wanted: Wanted, check_mode: bool) -> Removed:
+def _remove(aws: Aws, wanted: ClusterSpec, check_mode: bool) -> Removed:
     """Delete the cluster. Return its state by name, warnings and actions.
 
     Attached resources block the deletion. Check mode only warns, since they may be gone by the time of the real run.
@@ -244,7 +244,7 @@ def _attached(aws: Aws, name: str) -> list[str]:
     return found_names
 
 
-def _delete(aws: Aws, wanted: Wanted, protected: bool) -> None:
+def _delete(aws: Aws, wanted: ClusterSpec, protected: bool) -> None:
     if protected:
         parameters = {"name": wanted.name, "deletionProtection": False}
         run_update(aws, f"cluster {wanted.name}, deletion protection off", "update_cluster_config", parameters, wanted.timeout, name=wanted.name)
@@ -254,7 +254,7 @@ def _delete(aws: Aws, wanted: Wanted, protected: bool) -> None:
         return
 
 
-def _gone(aws: Aws, wanted: Wanted) -> None:
+def _gone(aws: Aws, wanted: ClusterSpec) -> None:
     def look() -> Seen[None]:
         found = find(aws, wanted.name)
         status = str(found["status"]) if found else "gone"

@@ -37,7 +37,7 @@ _PRIVATE = [IPv4Network(each) for each in ("10.0.0.0/8", "172.16.0.0/12", "192.1
 
 
 @dataclass(frozen=True)
-class Wanted:
+class ClusterSpec:
     """``settings``: those that are set. ``default_addons``: None lets Auto Mode decide. ``timeout``: seconds for each thing to wait for."""
 
     name: str
@@ -50,14 +50,14 @@ class Wanted:
     timeout: float = 3600
 
 
-def of(params: Mapping[str, Any]) -> Wanted:
+def of(params: Mapping[str, Any]) -> ClusterSpec:
     """Return the request for ``params`` (options.EKS_CLUSTER). Raises ``InvalidInput``."""
     settings = {key: _plain(params[key]) for key in _SETTINGS if params[key] is not None}
     _names(params["name"], settings)
     _endpoint(settings.get("endpoint") or {})
     _auto_mode(settings.get("auto_mode") or {"enabled": False})
     _services(settings)
-    return Wanted(
+    return ClusterSpec(
         params["name"],
         settings,
         texts(params["tags"]),

@@ -42,7 +42,7 @@ class Result(Converged):
 
 
 @dataclass(frozen=True)
-class _Found:
+class _ProviderConfig:
     settings: Settings
     tags: Mapping[str, str]
     arn: str
@@ -79,7 +79,7 @@ def _wanted(params: Mapping[str, Any]) -> Settings:
     return settings
 
 
-def _find(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> _Found | None:
+def _find(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> _ProviderConfig | None:
     """Return the cluster's provider once it is not changing. Check mode does not wait, and takes a provider that is being removed for gone."""
     cluster = params["cluster"]
     missing_is_fine = check_mode or params["state"] == "absent"
@@ -95,9 +95,9 @@ def _describe(aws: Aws, cluster: str, name: str) -> Mapping[str, Any] | None:
     return answer["identityProviderConfig"]["oidc"] if answer else None
 
 
-def _seen(shown: Mapping[str, Any]) -> _Found:
+def _seen(shown: Mapping[str, Any]) -> _ProviderConfig:
     settings = {key: shown.get(member) or ({} if key == "required_claims" else "") for key, member in _MEMBERS.items()}
-    return _Found(settings, shown.get("tags") or {}, str(shown.get("identityProviderConfigArn", "")))
+    return _ProviderConfig(settings, shown.get("tags") or {}, str(shown.get("identityProviderConfigArn", "")))
 
 
 def _make(aws: Aws, params: Mapping[str, Any], wanted: Settings, check_mode: bool) -> Result:
@@ -117,7 +117,7 @@ def _associate(aws: Aws, params: Mapping[str, Any], wanted: Settings, tags: Mapp
     return _seen(found).arn if found else ""
 
 
-def _replace(aws: Aws, params: Mapping[str, Any], found: _Found, wanted: Settings, differing: list[str], check_mode: bool) -> Result:
+def _replace(aws: Aws, params: Mapping[str, Any], found: _ProviderConfig, wanted: Settings, differing: list[str], check_mode: bool) -> Result:
     """Replace the provider, only with ``replace``: for the half hour in between, nobody can log in through it."""
     key, name = differing[0], found.settings["name"]
     if not params["replace"]:
@@ -137,7 +137,7 @@ def _replace(aws: Aws, params: Mapping[str, Any], found: _Found, wanted: Setting
     return Result(before, {new: {**after, "tags": tags}}, (f"disassociate {name}", f"associate {new}"), new, arn)
 
 
-def _remove(aws: Aws, params: Mapping[str, Any], found: _Found | None, wanted: Settings, check_mode: bool) -> Result:
+def _remove(aws: Aws, params: Mapping[str, Any], found: _ProviderConfig | None, wanted: Settings, check_mode: bool) -> Result:
     """Remove the provider, unless the task names another one."""
     if not found or wanted.get("name", found.settings["name"]) != found.settings["name"]:
         return Result()

@@ -68,7 +68,7 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     )
 
 
-def _found(aws: Aws, params: Mapping[str, Any], asked: list[Wanted], check_mode: bool) -> dict[str, Mapping[str, Any] | None]:
+def _found(aws: Aws, params: Mapping[str, Any], asked: list[NodeGroupSpec], check_mode: bool) -> dict[str, Mapping[str, Any] | None]:
     """Return the requested node groups as DescribeNodegroup describes them, once none of them is changing."""
     cluster, missing_is_fine = params["cluster"], check_mode or params["state"] == "absent"
     there = resources.listed(aws, cluster, "list_nodegroups", "nodegroups", missing_is_fine=missing_is_fine)
@@ -80,10 +80,10 @@ def _describe(aws: Aws, cluster: str, name: str) -> Mapping[str, Any] | None:
     return answer["nodegroup"] if answer else None
 
 
-def _cluster_version(aws: Aws, cluster: str, asked: list[Wanted], found: Mapping[str, Any]) -> str:
+def _cluster_version(aws: Aws, cluster: str, asked: list[NodeGroupSpec], found: Mapping[str, Any]) -> str:
     """Return the cluster's version; "" if no node group depends on it."""
 
-    def depends(each: Wanted) -> bool:
+    def depends(each: NodeGroupSpec) -> bool:
         version, now = each.settings.get("version"), found[each.name]
         return version == CLUSTER or (version is not None and now is not None and version != now.get("version"))
 
@@ -161,7 +161,7 @@ def _shown(found: Mapping[str, Any]) -> dict[str, str]:
 
 
 @dataclass(frozen=True)
-class Wanted:
+class NodeGroupSpec:
     name: str
     settings: Settings
     force: bool = False
@@ -171,7 +171,7 @@ class Wanted:
 class Change:
     """``config``, ``version``: parameters of the two kinds of update, {} for no update. ``recreate``: its creation failed, so delete it first."""
 
-    wanted: Wanted
+    wanted: NodeGroupSpec
     before: Settings
     after: Settings
     found: Mapping[str, Any] | None = None
@@ -185,7 +185,7 @@ class Change:
         return self.before != self.after
 
 
-def wanted(options: list[dict[str, Any]]) -> list[Wanted]:
+def wanted(options: list[dict[str, Any]]) -> list[NodeGroupSpec]:
     """Return the node groups of the option. Raises ``InvalidInput`` that names the node group."""
     names = [each["name"] for each in options]
     twice = repeated(names)
@@ -198,7 +198,7 @@ def wanted(options: list[dict[str, Any]]) -> list[Wanted]:
     return found
 
 
-def _wanted(option: Mapping[str, Any]) -> Wanted:
+def _wanted(option: Mapping[str, Any]) -> NodeGroupSpec:
     settings = {key: value for key, value in option.items() if value is not None and key not in ("name", "force")}
     if "subnets" in settings:
         settings["subnets"] = sorted(settings["subnets"])
@@ -213,7 +213,7 @@ def _wanted(option: Mapping[str, Any]) -> Wanted:
         raise InvalidInput(f"max_unavailable: {settings['max_unavailable']!r} is neither a number of nodes, 1 to 100, nor a share such as 33%")
     if settings.get("version", CLUSTER) not in (CLUSTER, LATER):
         minor(settings["version"])
-    return Wanted(option["name"], settings, option["force"])
+    return NodeGroupSpec(option["name"], settings, option["force"])
 
 
 def _check_scaling(scaling: Mapping[str, int]) -> None:
@@ -250,7 +250,7 @@ def seen(found: Mapping[str, Any]) -> Settings:
     }
 
 
-def change(asked: Wanted, found: Mapping[str, Any] | None, cluster_version: str, tags: Mapping[str, str], purge_tags: bool) -> Change:
+def change(asked: NodeGroupSpec, found: Mapping[str, Any] | None, cluster_version: str, tags: Mapping[str, str], purge_tags: bool) -> Change:
     """Return the change. Raises ``Conflict`` for settings that can't change, and for a version that the node group can't have."""
     settings = dict(asked.settings)
     if settings.get("version") == CLUSTER:

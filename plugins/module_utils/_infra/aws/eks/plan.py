@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags as tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import state
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.state import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import EXTENDED, Offered, one_up
 
@@ -43,7 +43,7 @@ class Plan:
     upgrade: str = ""
 
 
-def update(now: Settings, tags: Mapping[str, str], wanted: Wanted, offered: Offered, region: str) -> Plan:
+def update(now: Settings, tags: Mapping[str, str], wanted: ClusterSpec, offered: Offered, region: str) -> Plan:
     """Plan an update. ``now``: all settings; ``tags``: the cluster's. Raises ``Conflict`` or ``InvalidInput`` for changes that are not possible."""
     settings = {key: value for key, value in wanted.settings.items() if not _stays(key, value)}
     refuse_unchangeable(now, settings)
@@ -59,7 +59,7 @@ def update(now: Settings, tags: Mapping[str, str], wanted: Wanted, offered: Offe
     return Plan(before, after, steps, upgrade)
 
 
-def make(wanted: Wanted, offered: Offered, region: str) -> Plan:
+def make(wanted: ClusterSpec, offered: Offered, region: str) -> Plan:
     """Plan a new cluster. Raises ``InvalidInput`` for missing or impossible settings."""
     settings = state.AT_CREATION | wanted.settings
     missing = [key for key in ("role_arn", "subnets") if not settings.get(key)]

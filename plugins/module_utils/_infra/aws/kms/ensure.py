@@ -22,7 +22,7 @@ ENABLED, DISABLED, PENDING = "Enabled", "Disabled", "PendingDeletion"
 
 
 @dataclass(frozen=True)
-class Found:
+class LiveKey:
     """Existing key. ``aliased``: found by its alias, else by its tag. ``state``: {} if there is no key."""
 
     id: str = ""
@@ -54,7 +54,7 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
 # -- read
 
 
-def _read(aws: Aws, request: Request) -> list[Found]:
+def _read(aws: Aws, request: Request) -> list[LiveKey]:
     targets = {each["AliasName"]: each.get("TargetKeyId", "") for each in aws.listed("kms", "list_aliases", "Aliases")}
     orphans = _orphans(aws, [key.name for key in request.keys if not targets.get(key.alias)])
     return aws.together(lambda key: _look(aws, key, targets.get(key.alias, ""), orphans.get(key.name, ())), request.keys)
@@ -70,7 +70,7 @@ def _orphans(aws: Aws, names: list[str]) -> dict[str, list[str]]:
     return found
 
 
-def _look(aws: Aws, key: Key, target: str, orphans: Any) -> Found:
+def _look(aws: Aws, key: Key, target: str, orphans: Any) -> LiveKey:
     """Return the key to manage. Ignore a key that has lost its alias and is pending deletion: a new one is created instead."""
     for name in [target] if target else orphans:
         # The tagging API still lists deleted keys. An alias leads to an existing key, though KMS may not have propagated it yet.
@@ -79,8 +79,8 @@ def _look(aws: Aws, key: Key, target: str, orphans: Any) -> Found:
         if target or about["KeyState"] != PENDING:
             if about.get("KeySpec", "SYMMETRIC_DEFAULT") != "SYMMETRIC_DEFAULT":
                 raise InvalidInput(f"keys: {key.alias} leads to a key of type {about['KeySpec']}, which can't encrypt for other services; choose another alias")
-            return Found(about["KeyId"], about["Arn"], bool(target), _state(aws, key, about))
-    return Found()
+            return LiveKey(about["KeyId"], about["Arn"], bool(target), _state(aws, key, about))
+    return LiveKey()
 
 
 def _state(aws: Aws, key: Key, about: Mapping[str, Any]) -> State:
@@ -96,7 +96,7 @@ def _state(aws: Aws, key: Key, about: Mapping[str, Any]) -> State:
     return found
 
 
-def _before(found: Found, absent: bool) -> State:
+def _before(found: LiveKey, absent: bool) -> State:
     """With ``state: absent``, a key that is pending deletion already counts as absent."""
     return {} if absent and found.state.get("state") == PENDING else found.state
 
@@ -110,7 +110,7 @@ def _wanted(key: Key, before: State, purge: bool) -> State:
     return {"state": ENABLED, **kept, "tags": tags.wanted(before.get("tags", {}), key.tags, purge)}
 
 
-def _actions(key: Key, found: Found, before: State, after: State, request: Request) -> Iterator[str]:
+def _actions(key: Key, found: LiveKey, before: State, after: State, request: Request) -> Iterator[str]:
     if before and not after:
         yield f"schedule the deletion of {key.name} in {request.deletion_window} days"
     elif after and not before:
@@ -124,7 +124,7 @@ def _actions(key: Key, found: Found, before: State, after: State, request: Reque
 # -- apply
 
 
-def _converge(aws: Aws, request: Request, key: Key, found: Found, before: State, after: State) -> Found:
+def _converge(aws: Aws, request: Request, key: Key, found: LiveKey, before: State, after: State) -> LiveKey:
     if not after:
         if before:
             aws.find("kms", "schedule_key_deletion", KeyId=found.id, PendingWindowInDays=request.deletion_window)
@@ -139,11 +139,11 @@ def _converge(aws: Aws, request: Request, key: Key, found: Found, before: State,
     return found
 
 
-def _create(aws: Aws, key: Key, after: State) -> Found:
+def _create(aws: Aws, key: Key, after: State) -> LiveKey:
     given = {"Description": key.description, "Policy": documents.text(key.policy) if key.policy else None}
     parameters = {name: value for name, value in given.items() if value}
     made = _write(aws, "create_key", **parameters, Tags=tags.pairs(after["tags"], "TagKey", "TagValue"))["KeyMetadata"]
-    return Found(made["KeyId"], made["Arn"])
+    return LiveKey(made["KeyId"], made["Arn"])
 
 
 def _update(aws: Aws, key: Key, identifier: str, before: State, after: State) -> None:

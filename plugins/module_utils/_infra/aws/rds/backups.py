@@ -54,7 +54,7 @@ class Log:
 
 
 @dataclass(frozen=True)
-class Place:
+class RestoreSettings:
     """The settings that RDS does not take from the source. Without them, a restored instance is in the default network, with the default parameters."""
 
     instance_class: str
@@ -123,13 +123,13 @@ def delete_snapshot(aws: Aws, snapshot: str) -> None:
     _run(aws, "rds_instance_snapshot", db_snapshot_identifier=snapshot, state="absent", wait=False)
 
 
-def restore_snapshot(aws: Aws, name: str, snapshot: str, place: Place) -> None:
+def restore_snapshot(aws: Aws, name: str, snapshot: str, place: RestoreSettings) -> None:
     """Begin to create an instance. Like every restored one, it has the passwords of its source, and none in Secrets Manager."""
     source = {"creation_source": "snapshot", "db_snapshot_identifier": snapshot, "engine": "postgres"}
     _run(aws, "rds_instance", **_options(name, place), **source, tags={SOURCE_TAG: snapshot})
 
 
-def restore_moment(aws: Aws, name: str, source: Mapping[str, str], at: datetime | None, place: Place) -> None:
+def restore_moment(aws: Aws, name: str, source: Mapping[str, str], at: datetime | None, place: RestoreSettings) -> None:
     """Begin to create an instance from ``Log.source``, as it was at a moment or at the last one."""
     if live := source.get("SourceDBInstanceIdentifier"):
         moment = {"restore_time": at.isoformat()} if at else {"use_latest_restorable_time": True}
@@ -151,7 +151,7 @@ def restore_moment(aws: Aws, name: str, source: Mapping[str, str], at: datetime 
     aws.call("rds", "restore_db_instance_to_point_in_time", **source, **{key: value for key, value in asked.items() if value is not None})
 
 
-def _options(name: str, place: Place) -> dict[str, Any]:
+def _options(name: str, place: RestoreSettings) -> dict[str, Any]:
     return {
         "db_instance_identifier": name,
         "db_instance_class": place.instance_class,

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.step
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields, groups, plan, settle
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import Part
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import Found, read
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import InstanceResources, read
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     return _result(request, parts, there)
 
 
-def _restored(aws: Aws, request: Request, found: Found, check_mode: bool) -> Result:
+def _restored(aws: Aws, request: Request, found: InstanceResources, check_mode: bool) -> Result:
     """Create the instance from a backup. Then set all that a restore does not bring, above all the managed password."""
     replicated = ":auto-backup:" in request.snapshot
     if not replicated:
@@ -74,7 +74,7 @@ def _restored(aws: Aws, request: Request, found: Found, check_mode: bool) -> Res
         return _result(request, parts, None)
     take(aws, [step for part in parts[:-1] for step in part.steps], _is_busy)
     wanted = request.fields
-    place = backups.Place(
+    place = backups.RestoreSettings(
         wanted["instance_class"], request.name, wanted.get("security_groups", ()), request.parameter_group, multi_az=bool(wanted.get("multi_az"))
     )
     if replicated:
@@ -124,7 +124,7 @@ def _is_busy(error: SlipwayError) -> bool:
     )
 
 
-def _absent(aws: Aws, request: Request, found: Found, check_mode: bool) -> Result:
+def _absent(aws: Aws, request: Request, found: InstanceResources, check_mode: bool) -> Result:
     parts, snapshot = plan.delete(aws, request, found)
     copies, users = plan.sharing(request, found)
     if not check_mode:

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import Found
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import InstanceResources
 
 _AT_ONCE = 20  # parameters that ModifyDBParameterGroup accepts in one call
 
@@ -37,7 +37,7 @@ def tag_steps(what: str, arn: str, before: Mapping[str, str], after: Mapping[str
         yield Step(f"untag {what}", "rds", "remove_tags_from_resource", {"ResourceName": arn, "TagKeys": fewer})
 
 
-def subnets(request: Request, found: Found) -> Part:
+def subnets(request: Request, found: InstanceResources) -> Part:
     what, group = f"subnet group {request.name}", found.subnet_group
     its_tags = tags.wanted(found.subnet_group_tags, request.tags, request.purge_tags)
     after = {"subnets": list(request.subnets), "tags": its_tags}
@@ -50,7 +50,7 @@ def subnets(request: Request, found: Found) -> Part:
     return Part(what, before, after, (*steps, *tag_steps(what, group["DBSubnetGroupArn"], before["tags"], its_tags)))
 
 
-def parameters(aws: Aws, request: Request, found: Found) -> Part:
+def parameters(aws: Aws, request: Request, found: InstanceResources) -> Part:
     """Plan the parameter group. Reset parameters that are set but no longer requested to RDS's defaults."""
     what, group = f"parameter group {request.parameter_group}", found.parameter_group
     its_tags = tags.wanted(found.parameter_group_tags, request.tags, request.purge_tags)

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.step
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields, settle
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import Part, tag_steps
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import Found
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.read import InstanceResources
 
 _IOPS_FROM = 400  # GiB; with gp3, IOPS can only be provisioned from this size on
 
@@ -164,7 +164,7 @@ def _numbers(version: str) -> tuple[int, ...]:
     return tuple(int(part) for part in version.split(".")[:2] if part.isdecimal())
 
 
-def delete(aws: Aws, request: Request, found: Found) -> tuple[list[Part], str]:
+def delete(aws: Aws, request: Request, found: InstanceResources) -> tuple[list[Part], str]:
     """Plan the deletion. Return the parts in the order in which they are deleted, and the name of the final snapshot ("" for none)."""
     copies, users = sharing(request, found)
     parts, snapshot = [_delete_copy(each) for each in copies], ""
@@ -184,7 +184,7 @@ def delete(aws: Aws, request: Request, found: Found) -> tuple[list[Part], str]:
     return parts, snapshot
 
 
-def sharing(request: Request, found: Found) -> tuple[list[dict[str, Any]], list[str]]:
+def sharing(request: Request, found: InstanceResources) -> tuple[list[dict[str, Any]], list[str]]:
     """Return the temporary copies of the instance, and the names of all other instances in its subnet group, such as one that was restored by hand."""
     group = fields.subnet_group(found.instance) if found.instance else request.name
     copies = [each for each in found.others if backups.copy_label(request.name, each, group)]

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.op
 
 
 @dataclass(frozen=True)
-class Found:
+class InstanceResources:
     """Existing resources; None or empty if there are none. ``parameters``: those that were set. ``groups``: all parameter groups that the instance ever had.
 
     ``others``: all other instances of the region; only read for a deletion.
@@ -40,7 +40,7 @@ def instances(aws: Aws) -> list[dict[str, Any]]:
     return aws.listed("rds", "describe_db_instances", "DBInstances")
 
 
-def read(aws: Aws, request: Request) -> Found:
+def read(aws: Aws, request: Request) -> InstanceResources:
     looks = (
         lambda: instance(aws, request.name),
         lambda: _subnet_group(aws, request.name),
@@ -51,7 +51,7 @@ def read(aws: Aws, request: Request) -> Found:
     ours = {each["DBParameterGroupName"]: each for each in groups if own.fullmatch(each["DBParameterGroupName"])}
     group = ours.get(request.parameter_group) if request.present else None
     names: Any = lambda item, key: _tags(aws, item[key]) if item and request.present else {}  # noqa: E731
-    return Found(
+    return InstanceResources(
         instance=there,
         subnet_group=subnets,
         subnet_group_tags=names(subnets, "DBSubnetGroupArn"),

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import ownership, zones
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ensure import submit
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import Handover
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import Change, Records, Set, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import Change, OwnershipSpec, Records, Set
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import found
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.zones import Zone
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import TYPES
@@ -71,7 +71,7 @@ def _converge(aws: Aws, zone: Zone, request: Handover, check_mode: bool) -> Resu
     )
 
 
-def _read(aws: Aws, zone: Zone, wanted: Wanted) -> Records:
+def _read(aws: Aws, zone: Zone, wanted: OwnershipSpec) -> Records:
     everything = aws.listed("route53", "list_resource_record_sets", "ResourceRecordSets", HostedZoneId=zone.id) if zone.id != LATER else []
     return Records(everything, wanted.registry)
 

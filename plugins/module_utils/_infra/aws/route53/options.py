@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, repeated
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import OwnershipSpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import TYPES, Record, host, wanted
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import Registry
 
@@ -60,7 +60,7 @@ EXTERNAL_DNS_RECORDS: dict[str, Any] = {
 
 
 @dataclass(frozen=True)
-class Place:
+class ZoneSelector:
     """Zone by ``id`` or by ``name``. ``private``: choose between a public and a private zone of the same name."""
 
     id: str = ""
@@ -70,7 +70,7 @@ class Place:
 
 @dataclass(frozen=True)
 class Request:
-    place: Place
+    place: ZoneSelector
     records: tuple[Record, ...]
     present: bool = True
     overwrite: bool = False
@@ -80,17 +80,17 @@ class Request:
 
 @dataclass(frozen=True)
 class Handover:
-    place: Place
+    place: ZoneSelector
     state: str
-    wanted: Wanted
+    wanted: OwnershipSpec
     domain: str = ""
     timeout: float = 300
 
 
-def place(params: Mapping[str, Any]) -> Place:
+def place(params: Mapping[str, Any]) -> ZoneSelector:
     if bool(params["zone"]) == bool(params["zone_id"]):
         raise InvalidInput("zone, zone_id: set one of them, the zone's name or its id")
-    return Place(params["zone_id"].removeprefix("/hostedzone/"), params["zone"].lower().removesuffix("."), params["private"])
+    return ZoneSelector(params["zone_id"].removeprefix("/hostedzone/"), params["zone"].lower().removesuffix("."), params["private"])
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -111,4 +111,4 @@ def request(params: Mapping[str, Any]) -> Request:
 def handover(params: Mapping[str, Any]) -> Handover:
     names = list(dict.fromkeys(map(host, params["names"])))
     others = {key: params[key] for key in ("alias", "targets", "exclusive", "dual_stack", "overwrite")}
-    return Handover(place(params), params["state"], Wanted(Registry(**params["registry"]), names, **others), host(params["domain"]), params["timeout"])
+    return Handover(place(params), params["state"], OwnershipSpec(Registry(**params["registry"]), names, **others), host(params["domain"]), params["timeout"])

@@ -28,7 +28,7 @@ class Change:
 
 
 @dataclass(frozen=True)
-class Wanted:
+class OwnershipSpec:
     """``alias``: the load balancer of ``names``, if there is one. ``exclusive``: all records of the registry's owner belong to this environment."""
 
     registry: Registry
@@ -72,7 +72,7 @@ class Records:
         return sorted(name for name in self._by_name if self.owners(name) == {self._registry.owner})
 
 
-def hand_over(wanted: Wanted, there: Records) -> Iterator[Change]:
+def hand_over(wanted: OwnershipSpec, there: Records) -> Iterator[Change]:
     """Mark the records that lead to the load balancer. Raises ``Conflict`` for a name of others, which external-dns would skip in silence."""
     for name in wanted.names if wanted.alias else ():
         records, ours = there.of(name), there.owners(name) == {wanted.registry.owner}
@@ -89,7 +89,7 @@ def hand_over(wanted: Wanted, there: Records) -> Iterator[Change]:
         yield from (change for mark in sorted(needed) if (change := _mark(wanted.registry, mark, there)))
 
 
-def take_back(wanted: Wanted, there: Records) -> Iterator[Change]:
+def take_back(wanted: OwnershipSpec, there: Records) -> Iterator[Change]:
     """Remove the marks of the names that lead to the load balancer, and leave their records as ``route53_record`` writes them."""
     for name in there.owned():
         records = there.of(name)
@@ -103,7 +103,7 @@ def take_back(wanted: Wanted, there: Records) -> Iterator[Change]:
                 yield Change(record, _alias(wanted, record))
 
 
-def remove(wanted: Wanted, there: Records) -> Iterator[Change]:
+def remove(wanted: OwnershipSpec, there: Records) -> Iterator[Change]:
     """Delete the environment's records with their marks. After a failover, its names lead elsewhere and have another owner: those stay."""
     owned = there.owned() if wanted.exclusive else []
     for name in sorted({*owned, *wanted.names}):
@@ -112,12 +112,12 @@ def remove(wanted: Wanted, there: Records) -> Iterator[Change]:
         yield from map(Change, [*doomed, *(there.marks(name) if doomed == records else ())])
 
 
-def unpublished(wanted: Wanted, there: Records) -> list[str]:
+def unpublished(wanted: OwnershipSpec, there: Records) -> list[str]:
     """Return the names that do not lead to the load balancer yet."""
     return [name for name in wanted.names if not any(map(wanted.reached_by, there.of(name)))]
 
 
-def _check(wanted: Wanted, record: Set, ours: bool, owners: set[str]) -> None:
+def _check(wanted: OwnershipSpec, record: Set, ours: bool, owners: set[str]) -> None:
     key = found(record).key
     if "SetIdentifier" in record or record["Type"] == "CNAME":
         kind = "has a routing policy" if "SetIdentifier" in record else "is no alias"
@@ -127,7 +127,7 @@ def _check(wanted: Wanted, record: Set, ours: bool, owners: set[str]) -> None:
         raise Conflict(f"{key} leads to {target(record)}{whose}; choose another name, or set ingress_aws.overwrite_records: true to replace it", record=key)
 
 
-def _alias(wanted: Wanted, record: Set) -> Set:
+def _alias(wanted: OwnershipSpec, record: Set) -> Set:
     return Record(host(record["Name"]), record["Type"], alias=wanted.alias).set()
 
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import Place
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import ZoneSelector
 
 
 @dataclass(frozen=True)
@@ -30,7 +30,7 @@ class Zone:
             raise InvalidInput(f"records: {', '.join(outside)}: not in zone {self.name}; correct the name, or choose another zone")
 
 
-def find(aws: Aws, place: Place) -> Zone:
+def find(aws: Aws, place: ZoneSelector) -> Zone:
     """Return the zone. Raises ``NotFound`` if there is none, and ``Conflict`` if several match."""
     if place.id == LATER:
         return Zone(LATER, LATER)

@@ -31,7 +31,7 @@ class Result(Converged):
 
 
 @dataclass(frozen=True)
-class _Found:
+class _LiveTopic:
     """An existing topic. ``subscriptions``: their ARNs."""
 
     arn: str
@@ -60,17 +60,17 @@ def confirmed(aws: Aws, arn: str) -> bool:
     return any(each["SubscriptionArn"].startswith("arn:") for each in listed)
 
 
-def _read(aws: Aws, arn: str) -> _Found:
+def _read(aws: Aws, arn: str) -> _LiveTopic:
     listed = aws.listed("sns", "list_subscriptions_by_topic", "Subscriptions", TopicArn=arn)
     subscriptions = {Subscription(each["Protocol"], each["Endpoint"]): each["SubscriptionArn"] for each in listed if each["Protocol"] in PROTOCOLS}
-    return _Found(arn, tags.mapping(aws.call("sns", "list_tags_for_resource", ResourceArn=arn).get("Tags")), subscriptions)
+    return _LiveTopic(arn, tags.mapping(aws.call("sns", "list_tags_for_resource", ResourceArn=arn).get("Tags")), subscriptions)
 
 
 def _state(labels: Mapping[str, str], subscriptions: Iterable[Subscription]) -> dict[str, Any]:
     return {"tags": dict(labels), "subscriptions": sorted(map(_shown, subscriptions))}
 
 
-def _wanted(topic: Topic, found: _Found | None, request: Request) -> dict[str, Any]:
+def _wanted(topic: Topic, found: _LiveTopic | None, request: Request) -> dict[str, Any]:
     """Keep subscriptions that can't be removed. SNS forgets them if nobody confirms them."""
     stays = [each for each, arn in found.subscriptions.items() if arn == _UNCONFIRMED] if found else []
     return _state(tags.wanted(found.tags if found else {}, request.tags, request.purge_tags), topic.subscriptions.union(stays))
@@ -94,7 +94,7 @@ def _texts(name: str, before: Mapping[str, Any], after: Mapping[str, Any]) -> li
     return [*texts, *([f"tag topic {name}"] if before and before["tags"] != after["tags"] else [])]
 
 
-def _apply(aws: Aws, topic: Topic, found: _Found | None, request: Request) -> str:
+def _apply(aws: Aws, topic: Topic, found: _LiveTopic | None, request: Request) -> str:
     if request.absent:
         aws.call("sns", "delete_topic", TopicArn=found.arn if found else "")
         return ""
@@ -114,7 +114,7 @@ def _apply(aws: Aws, topic: Topic, found: _Found | None, request: Request) -> st
     return arn
 
 
-def _unconfirmed(topics: Iterable[Topic], found: Mapping[str, _Found]) -> Iterable[str]:
+def _unconfirmed(topics: Iterable[Topic], found: Mapping[str, _LiveTopic]) -> Iterable[str]:
     for topic in topics:
         now = found[topic.name].subscriptions if topic.name in found else {}
         waiting = sorted(_shown(each) for each in topic.subscriptions if now.get(each, _UNCONFIRMED) == _UNCONFIRMED)

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import zones
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import Place
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import ZoneSelector
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import host, target
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep import ec2
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.model import Aliases, Kind, Left, Query
@@ -36,7 +36,7 @@ def records(kind: str, ours: bool) -> Callable[[Aws, Query], list[Left]]:
 
 def _of_zone(aws: Aws, wanted: Aliases, targets: set[str], kind: str, ours: bool) -> Iterator[Left]:
     try:
-        zone = zones.find(aws, Place(wanted.zone_id, host(wanted.zone), private=False))
+        zone = zones.find(aws, ZoneSelector(wanted.zone_id, host(wanted.zone), private=False))
     except NotFound:
         return  # a deleted zone has no records
     for name in wanted.names:

@@ -91,7 +91,7 @@ class Request:
 
 
 @dataclass(frozen=True)
-class Found:
+class LiveResource:
     """Existing resource. ``broken``: why AWS failed to create it; such a resource is replaced."""
 
     id: str
@@ -104,7 +104,7 @@ class Snapshot:
     """Existing resources. ``raw``: AWS's answers by kind."""
 
     vpc_id: str = ""
-    found: Mapping[Key, Found] = field(default_factory=dict)
+    found: Mapping[Key, LiveResource] = field(default_factory=dict)
     raw: Mapping[str, list[dict[str, Any]]] = field(default_factory=dict)
 
     def states(self) -> dict[Key, State]:

@@ -24,8 +24,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.mo
     SUBNET,
     TABLE,
     VPC,
-    Found,
     Key,
+    LiveResource,
     Request,
     Snapshot,
 )
@@ -96,8 +96,8 @@ def _asks(request: Request, vpc_id: str) -> dict[str, Callable[[Aws], list[Raw]]
     return asks
 
 
-def _found(request: Request, raw: Mapping[str, list[Raw]]) -> Iterator[tuple[Key, Found]]:
-    seen: dict[Key, Found] = {}
+def _found(request: Request, raw: Mapping[str, list[Raw]]) -> Iterator[tuple[Key, LiveResource]]:
+    seen: dict[Key, LiveResource] = {}
     for key, found in _each(request, raw):
         known = seen.get(key)
         if known and not (known.broken or found.broken):
@@ -107,10 +107,10 @@ def _found(request: Request, raw: Mapping[str, list[Raw]]) -> Iterator[tuple[Key
     yield from seen.items()
 
 
-def _each(request: Request, raw: Mapping[str, list[Raw]]) -> Iterator[tuple[Key, Found]]:
+def _each(request: Request, raw: Mapping[str, list[Raw]]) -> Iterator[tuple[Key, LiveResource]]:
     for each in raw[VPC]:
         dns = {field: bool(raw[name][0][name]["Value"]) for field, name in DNS.items()}
-        yield (VPC, request.name), Found(each["VpcId"], {"cidr": each["CidrBlock"], **dns, "tags": tags.mapping(each.get("Tags"))})
+        yield (VPC, request.name), LiveResource(each["VpcId"], {"cidr": each["CidrBlock"], **dns, "tags": tags.mapping(each.get("Tags"))})
     names = _names(request, raw)
     for kind, identifier, state in (
         (GATEWAY, "InternetGatewayId", _gateway),
@@ -126,13 +126,13 @@ def _each(request: Request, raw: Mapping[str, list[Raw]]) -> Iterator[tuple[Key,
             name, status = name_of(request, each), str(each.get("State", "")).lower()
             if name and status not in _LEAVING:
                 broken = f"{status}: {cause(each)}" if status in FAILED else ""
-                yield (kind, name), Found(each[identifier], {**state(names, each), "tags": tags.mapping(each.get("Tags"))}, broken)
+                yield (kind, name), LiveResource(each[identifier], {**state(names, each), "tags": tags.mapping(each.get("Tags"))}, broken)
                 if kind == TABLE:
-                    yield (ROUTE, name), Found(each[identifier], {"to": _default_route(names, each)})
+                    yield (ROUTE, name), LiveResource(each[identifier], {"to": _default_route(names, each)})
     for each in raw.get(GROUP, ()):
         name = DEFAULT if each["GroupName"] == DEFAULT else name_of(request, each)
         if name:
-            yield (RULES, name), Found(each["GroupId"], rules.state(each, names))
+            yield (RULES, name), LiveResource(each["GroupId"], rules.state(each, names))
 
 
 def _names(request: Request, raw: Mapping[str, list[Raw]]) -> dict[str, str]:

@@ -12,17 +12,19 @@ from dataclasses import replace
 from typing import Generic, TypeVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 
 T = TypeVar("T")
 MOST = 32  # the requests go to a few responders, which limit their rate
 
 
-def ahead(work: Callable[[Found], Found], items: Iterable[Found], workers: int, code: str) -> Iterator[Found]:
+def ahead(
+    work: Callable[[ObservedCertificate], ObservedCertificate], items: Iterable[ObservedCertificate], workers: int, code: str
+) -> Iterator[ObservedCertificate]:
     """Apply ``work`` to the rows, ``workers`` at a time, and yield them in order. If it fails for a row, add a problem with ``code`` to the row."""
     workers = min(workers, MOST)
     pool = ThreadPoolExecutor(workers)
-    under_way: deque[tuple[Found, Future[Found]]] = deque()
+    under_way: deque[tuple[ObservedCertificate, Future[ObservedCertificate]]] = deque()
     try:
         for item in items:
             under_way.append((item, pool.submit(work, item)))
@@ -34,7 +36,7 @@ def ahead(work: Callable[[Found], Found], items: Iterable[Found], workers: int, 
         pool.shutdown(cancel_futures=True)
 
 
-def _result(item: Found, future: Future[Found], code: str) -> Found:
+def _result(item: ObservedCertificate, future: Future[ObservedCertificate], code: str) -> ObservedCertificate:
     try:
         return future.result()
     except SlipwayError as error:

@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 imp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.ahead import Once, ahead
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.fetch import Fetch
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem, Window
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem, Window
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from cryptography import x509
@@ -36,8 +36,8 @@ _DIRECTORIES = {
 _LONGEST_WAIT = 5.0  # longest Retry-After of a busy issuer, in seconds, that is followed; there is a single retry
 
 
-def enrich(found: Iterable[Found], request: Request, context: Context) -> Iterator[Found]:
-    """Add the renewal windows that the issuers suggest (``Found.window``, ``facts["ari"]``)."""
+def enrich(found: Iterable[ObservedCertificate], request: Request, context: Context) -> Iterator[ObservedCertificate]:
+    """Add the renewal windows that the issuers suggest (``ObservedCertificate.window``, ``facts["ari"]``)."""
     with Fetch(request, context) as fetch:
         yield from ahead(_Lookup(request, context, fetch).add_to, found, request.concurrency, "renewal_unknown")
 
@@ -67,7 +67,7 @@ class _Lookup:
         self._places: Once[str] = Once()
         self._known: Once[Information] = Once()
 
-    def add_to(self, found: Found) -> Found:
+    def add_to(self, found: ObservedCertificate) -> ObservedCertificate:
         leaf = found.chain[0] if found.chain else None
         directory = self._directory(leaf) if leaf and leaf.der and not leaf.is_ca else None
         name = certificate_id(leaf) if directory and leaf else None

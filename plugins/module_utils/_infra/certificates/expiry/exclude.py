@@ -10,10 +10,10 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import PurePath
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate
 
 
-def matcher(patterns: Sequence[str]) -> Callable[[Found], bool]:
+def matcher(patterns: Sequence[str]) -> Callable[[ObservedCertificate], bool]:
     """Return whether a shell pattern matches the name of a row, its object, or the end of its path or of a folder above it."""
     spelled = {os.path.expanduser(pattern).rstrip("/") for pattern in patterns} - {""}  # noqa: PTH111  a path would lose parts of a name
     spelled |= {pattern.replace("**/", "") for pattern in spelled}  # it also stands for no folder
@@ -21,7 +21,7 @@ def matcher(patterns: Sequence[str]) -> Callable[[Found], bool]:
     return lambda found: bool(spelled) and any(name in spelled or fits(name) for name in _names(found))
 
 
-def _names(found: Found) -> Iterator[str]:
+def _names(found: ObservedCertificate) -> Iterator[str]:
     labels = found.labels
     yield from (found.name, found.name.partition("#")[0])
     if "object" in labels:

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import erro
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import exclude, signers
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem, Row
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem, Row
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import ADDITIONS, SOURCES, Addition, Context, Source
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.roots import Trust
@@ -45,14 +45,14 @@ def take(
     trust = Trust(request, context.environ)
     if request.verify and (request.cluster or any(endpoint.verify for endpoint in request.endpoints)):
         trust.roots()  # report an invalid ca_file before any source is queried
-    found: Iterable[Found] = _wanted(signers.linked(_from_all(request, context, sources)), request, [] if excluded is None else excluded)
+    found: Iterable[ObservedCertificate] = _wanted(signers.linked(_from_all(request, context, sources)), request, [] if excluded is None else excluded)
     for addition in additions:
         if getattr(request, addition.option):
             found = added(addition, found, request, context)
     return (judge(each, request.thresholds, at, trust.known() if each.chain else None, request.skew) for each in _once(found))
 
 
-def _wanted(found: Iterable[Found], request: Request, excluded: list[str]) -> Iterator[Found]:
+def _wanted(found: Iterable[ObservedCertificate], request: Request, excluded: list[str]) -> Iterator[ObservedCertificate]:
     matches = exclude.matcher(request.exclude)
     for each in found:
         if matches(each):
@@ -61,19 +61,19 @@ def _wanted(found: Iterable[Found], request: Request, excluded: list[str]) -> It
             yield each
 
 
-def _from_all(request: Request, context: Context, sources: Sequence[Source]) -> Iterator[Found]:
+def _from_all(request: Request, context: Context, sources: Sequence[Source]) -> Iterator[ObservedCertificate]:
     for source in sources:
         if source.parts(request):
             yield from guarded(source, request, context)
 
 
-def guarded(source: Source, request: Request, context: Context) -> Iterator[Found]:
+def guarded(source: Source, request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """Yield the rows of a source. If it fails, yield a row with the problem."""
-    row = Found(source.name, f"all {source.option}")
+    row = ObservedCertificate(source.name, f"all {source.option}")
     return alone(lambda: source.collect(request, context), row, source.option)
 
 
-def alone(look: Callable[[], Iterable[Found]], row: Found, where: str) -> Iterator[Found]:
+def alone(look: Callable[[], Iterable[ObservedCertificate]], row: ObservedCertificate, where: str) -> Iterator[ObservedCertificate]:
     """Yield the rows of ``look``. If it fails, yield ``row`` with the problem, so that the caller can continue with the next source."""
     try:
         yield from look()
@@ -81,11 +81,11 @@ def alone(look: Callable[[], Iterable[Found]], row: Found, where: str) -> Iterat
         yield replace(row, problems=(problem(error, where),))
 
 
-def added(addition: Addition, found: Iterable[Found], request: Request, context: Context) -> Iterator[Found]:
+def added(addition: Addition, found: Iterable[ObservedCertificate], request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """Yield the rows with the results of an addition. If it fails, yield a row with the problem, and the remaining rows unchanged."""
-    source, waiting = iter(found), dict[int, Found]()
+    source, waiting = iter(found), dict[int, ObservedCertificate]()
 
-    def handed_over() -> Iterator[Found]:
+    def handed_over() -> Iterator[ObservedCertificate]:
         for each in source:
             waiting[_identity(each)] = each
             yield each
@@ -95,7 +95,7 @@ def added(addition: Addition, found: Iterable[Found], request: Request, context:
             waiting.pop(_identity(each), None)
             yield each
     except Exception as error:
-        yield Found("own", addition.option, problems=(problem(error, addition.option),))
+        yield ObservedCertificate("own", addition.option, problems=(problem(error, addition.option),))
         yield from tuple(waiting.values())
         yield from source
 
@@ -112,7 +112,7 @@ def problem(error: Exception, where: str) -> Problem:
     return Problem(code, f"{where}: the check ended with {type(error).__name__}, which is a bug in this collection; please report it")
 
 
-def _once(found: Iterable[Found]) -> Iterator[Found]:
+def _once(found: Iterable[ObservedCertificate]) -> Iterator[ObservedCertificate]:
     """Skip duplicates, which appear if parts of the request overlap: rows with the same name, labels, and certificates or problems."""
     seen: set[int] = set()
     for each in found:
@@ -122,6 +122,6 @@ def _once(found: Iterable[Found]) -> Iterator[Found]:
             yield each
 
 
-def _identity(found: Found) -> int:
+def _identity(found: ObservedCertificate) -> int:
     content = tuple(certificate.fingerprint for certificate in found.chain) or tuple(problem.text for problem in found.problems)
     return hash((found.source, found.name, tuple(sorted(found.labels.items())), content))

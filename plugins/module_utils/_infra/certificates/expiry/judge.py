@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import names, signers, verify
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
-    Found,
+    ObservedCertificate,
     Problem,
     Row,
     Threshold,
@@ -43,7 +43,7 @@ class Dates:
 _NOT_NEEDED = {"expired": "expired_in_chain", "expires_soon": "expires_in_chain", "renewal_due": "expires_in_chain"}
 
 
-def judge(found: Found, thresholds: Thresholds, now: datetime, roots: Roots | None, skew: timedelta = SKEW) -> Row:
+def judge(found: ObservedCertificate, thresholds: Thresholds, now: datetime, roots: Roots | None, skew: timedelta = SKEW) -> Row:
     """Judge a row. ``roots``: those that clients trust; with None, judge names and dates only. ``now``: with time zone.
 
     ``skew``: how far this machine's clock may be behind the issuer's before a certificate counts as not yet valid.
@@ -154,7 +154,7 @@ def _sorted(problems: Iterable[Problem]) -> tuple[Problem, ...]:
     return tuple(sorted(dict.fromkeys(problems), key=lambda problem: problem.verdict.urgency))
 
 
-def _row(found: Found, problems: tuple[Problem, ...], dates: list[Dates], path: tuple[Certificate, ...] | None, now: datetime) -> Row:
+def _row(found: ObservedCertificate, problems: tuple[Problem, ...], dates: list[Dates], path: tuple[Certificate, ...] | None, now: datetime) -> Row:
     first = min((each.certificate for each in dates), key=lambda certificate: certificate.not_after, default=None)
     lifetime = first.lifetime if first else None
     return Row(

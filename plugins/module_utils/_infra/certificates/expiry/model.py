@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The data model of certificate monitoring: certificates that were found, their problems, and the verdicts. Values only.
 
-    source ─► Found (certificates and problems, not judged) ─► judge.judge ─► Row (a verdict with its reasons) ─► report/*
+    source ─► ObservedCertificate (certificates and problems, not judged) ─► judge.judge ─► Row (a verdict with its reasons) ─► report/*
 
 All times have the time zone UTC.
 """
@@ -165,7 +165,7 @@ class Window:
 
 
 @dataclass(frozen=True)
-class Found:
+class ObservedCertificate:
     """A row of the result before it is judged.
 
     ``source``: endpoint, file, kubernetes, cluster, aws or own. ``name``: the name for users (``example.com:443``, ``/etc/x.pem#2``,

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The table of all sources. A source is a function; to add one, write the function, and add a line here and an option in options.py.
 
-    collect(parts, request, context) -> Iterator[Found]
+    collect(parts, request, context) -> Iterator[ObservedCertificate]
 
 It yields each certificate at once, so that memory use is the same for ten thousand, and gives every call a deadline. If it can't read something, it
-yields a ``Found`` with a problem of the verdict unknown, and continues.
+yields a ``ObservedCertificate`` with a problem of the verdict unknown, and continues.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from datetime import datetime
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 
 _HERE = __name__.rpartition(".")[0]
@@ -38,13 +38,16 @@ class Context:
     now: Callable[[], datetime] = utc_now
 
 
-Collect = Callable[[Sequence[Any], Request, Context], Iterator[Found]]
-Enrich = Callable[[Iterable[Found], Request, Context], Iterator[Found]]
+Collect = Callable[[Sequence[Any], Request, Context], Iterator[ObservedCertificate]]
+Enrich = Callable[[Iterable[ObservedCertificate], Request, Context], Iterator[ObservedCertificate]]
 
 
 @dataclass(frozen=True)
 class Source:
-    """``name``: the value of ``Found.source``. ``option``: the request's field with the parts. ``module``: the module of ``collect``, imported when needed."""
+    """``name``: the value of ``ObservedCertificate.source``. ``option``: the request's field with the parts.
+
+    ``module``: the module of ``collect``, imported when needed.
+    """
 
     name: str
     option: str
@@ -54,7 +57,7 @@ class Source:
         found: tuple[Any, ...] = getattr(request, self.option)
         return found
 
-    def collect(self, request: Request, context: Context) -> Iterator[Found]:
+    def collect(self, request: Request, context: Context) -> Iterator[ObservedCertificate]:
         collect: Collect = importlib.import_module(f"{_HERE}.{self.module}").collect
         return collect(self.parts(request), request, context)
 
@@ -66,7 +69,7 @@ class Addition:
     option: str
     module: str
 
-    def enrich(self, found: Iterable[Found], request: Request, context: Context) -> Iterator[Found]:
+    def enrich(self, found: Iterable[ObservedCertificate], request: Request, context: Context) -> Iterator[ObservedCertificate]:
         enrich: Enrich = importlib.import_module(f"{_HERE}.{self.module}").enrich
         return enrich(found, request, context)
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.cer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import crl, issuers, ocsp
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.ahead import Once, ahead
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.fetch import Fetch
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.ocsp import NoStatus, Status
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
@@ -34,7 +34,7 @@ _MOST_PLACES = 3  # maximum number of responders, and of lists, per certificate
 Answer = tuple[Status | None, str, str]  # status, protocol and URL; without a status, the reason instead of the URL
 
 
-def enrich(found: Iterable[Found], request: Request, context: Context) -> Iterator[Found]:
+def enrich(found: Iterable[ObservedCertificate], request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """Add the revocation status to the rows (``facts["revocation"]``; problems ``revoked`` and ``revocation_unknown``)."""
     with Fetch(request, context) as fetch:
         yield from ahead(_Lookup(request, context, fetch).add_to, found, request.concurrency, "revocation_unknown")
@@ -49,7 +49,7 @@ class _Lookup:
         self._issuers: Once[tuple[Certificate, ...]] = Once()
         self._trusted: Once[Roots | None] = Once()
 
-    def add_to(self, found: Found) -> Found:
+    def add_to(self, found: ObservedCertificate) -> ObservedCertificate:
         leaf = found.chain[0] if found.chain else None
         parsed = read.parse(leaf.der) if leaf and leaf.der else None
         if leaf is None or parsed is None or leaf.subject == leaf.issuer:

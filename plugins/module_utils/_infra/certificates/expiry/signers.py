@@ -14,15 +14,15 @@ from itertools import groupby
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import issuers
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources.content import is_authority
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.verify import Path, Roots, holds, lasting
 
 _MOST_STEPS = 200  # a Secret may contain any certificates
 
 
-def linked(rows: Iterable[Found]) -> Iterator[Found]:
-    """Set ``Found.beside``. Sources yield the rows of a place one after another."""
+def linked(rows: Iterable[ObservedCertificate]) -> Iterator[ObservedCertificate]:
+    """Set ``ObservedCertificate.beside``. Sources yield the rows of a place one after another."""
     for place, group in groupby(rows, _place):
         if place is None:
             yield from group
@@ -34,14 +34,14 @@ def linked(rows: Iterable[Found]) -> Iterator[Found]:
             yield replace(found, beside=beside) if beside else found
 
 
-def _place(found: Found) -> Hashable:
+def _place(found: ObservedCertificate) -> Hashable:
     labels = found.labels
     if "object" in labels:
         return tuple(labels.get(key) for key in ("cluster", "kind", "namespace", "object"))
     return (labels.get("node"), labels["path"].rpartition("/")[0]) if "path" in labels else None
 
 
-def path(found: Found, roots: Roots | None, now: datetime, skew: timedelta) -> tuple[Path, list[Problem]]:
+def path(found: ObservedCertificate, roots: Roots | None, now: datetime, skew: timedelta) -> tuple[Path, list[Problem]]:
     """Return the first certificate of a row with the issuers that last longest, and the problem if a supposed issuer did not sign."""
     if not found.chain or not all(each.der for each in found.chain):
         return found.chain, []
@@ -63,7 +63,7 @@ def _named(child: Certificate, known: Iterable[Certificate]) -> list[Certificate
     return [each for each in dict.fromkeys(known) if issuers.same_name(each.subject, child.issuer)]
 
 
-def _namesakes(found: Found, top: Certificate) -> Iterator[Problem]:
+def _namesakes(found: ObservedCertificate, top: Certificate) -> Iterator[Problem]:
     text = f"has the name of the issuer of «{top.title}», but did not sign it"
     if _named(top, found.chain[1:]):
         yield Problem("invalid_chain", f"«{top.issuer}» in its chain {text}")

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import each_namespace, each_workload, name_of
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene, Unread
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Unread
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig, named
 
 _RBAC = "rbac.authorization.k8s.io"
@@ -37,7 +37,7 @@ _PROGRAMS = (".py", ".js", ".mjs", ".ts", ".rb", ".go", ".java", ".lua", ".php")
 _USE_A_SECRET = "move the value into a Secret, refer to it with secretKeyRef, and replace it, since others could read it"
 
 
-def rbac(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def rbac(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     namespace, account = workload.namespace, workload.spec.get("serviceAccountName") or "default"
     faults = []
     # A job without a token can't use the account. A service needs its own all the same, since meshes and clouds know it by that.
@@ -49,7 +49,7 @@ def rbac(scene: Scene, workload: Workload) -> Iterator[Fact]:
     yield from faults or [configured(workload, f"uses the ServiceAccount {account}, which has no right that leads to further ones")]
 
 
-def _rights(scene: Scene, kind: str, where: str, namespace: str, account: str) -> Iterator[Fact]:
+def _rights(scene: AuditContext, kind: str, where: str, namespace: str, account: str) -> Iterator[Fact]:
     """``where``: the namespace of the bindings; empty for all."""
     cluster = scene.cluster
     index = scene.once(f"{kind} in {where}", lambda: _by_subject(cluster.of(kind, where) if where else cluster.everywhere(kind)))
@@ -61,7 +61,7 @@ def _rights(scene: Scene, kind: str, where: str, namespace: str, account: str) -
             yield failed(f"ServiceAccount {namespace}/{account}", text, f"replace {named(binding)} by a Role with only the verbs and resourceNames in use")
 
 
-def _rules(scene: Scene, role: Object, namespace: str) -> list[Object]:
+def _rules(scene: AuditContext, role: Object, namespace: str) -> list[Object]:
     def read() -> dict[str, Object]:
         return {name_of(one): one for one in (scene.cluster.of("Role", namespace) if role["kind"] == "Role" else scene.cluster.everywhere("ClusterRole"))}
 
@@ -90,12 +90,12 @@ def _risks(rules: Sequence[Object]) -> list[str]:
     return found[:1] if _RISKS[0][0] in found else found
 
 
-def secrets_outside(scene: Scene) -> Iterator[Fact]:
+def secrets_outside(scene: AuditContext) -> Iterator[Fact]:
     yield from each_workload(scene, _in_workload)
     yield from each_namespace(scene, _in_config_maps)
 
 
-def _in_workload(_scene: Scene, workload: Workload) -> Iterator[Fact]:
+def _in_workload(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     faults = []
     for one in workload.containers:
         texts = [(f"the variable {each['name']}", each["name"], each.get("value") or "") for each in one.get("env") or []]
@@ -105,7 +105,7 @@ def _in_workload(_scene: Scene, workload: Workload) -> Iterator[Fact]:
     yield from [failed(workload, text, _USE_A_SECRET) for text in faults] or [configured(workload, "no variable or argument looks like a credential")]
 
 
-def _in_config_maps(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _in_config_maps(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     for one in scene.cluster.of("ConfigMap", namespace):
         for key, text in dig(one, "data").items():
             if kind := _credential(key, text):

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
     selecting,
     serves,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig, named, owner
 
 _ZONE = "topology.kubernetes.io/zone"
@@ -29,12 +29,12 @@ _DATABASES = {"postgres", "postgresql", "mysql", "mariadb", "mongo", "mongodb", 
 _ADD_A_CLAIM = "keep the data in a PersistentVolumeClaim"
 
 
-def autoscaling(scene: Scene) -> Iterator[Fact]:
+def autoscaling(scene: AuditContext) -> Iterator[Fact]:
     yield from each_workload(scene, _autoscaler)
     yield from each_namespace(scene, _lost_autoscalers)
 
 
-def _scalers(scene: Scene, namespace: str) -> dict[tuple[str, str], Object]:
+def _scalers(scene: AuditContext, namespace: str) -> dict[tuple[str, str], Object]:
     def read() -> dict[tuple[str, str], Object]:
         found = scene.cluster.of("HorizontalPodAutoscaler", namespace)
         return {(one["spec"]["scaleTargetRef"]["kind"], one["spec"]["scaleTargetRef"]["name"]): one for one in found}
@@ -42,7 +42,7 @@ def _scalers(scene: Scene, namespace: str) -> dict[tuple[str, str], Object]:
     return scene.once(f"autoscalers in {namespace}", read)
 
 
-def _autoscaler(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def _autoscaler(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     scaler = _scalers(scene, workload.namespace).get((workload.kind, workload.name))
     if scaler is None:
         if workload.kind == "Deployment" and serves(scene, workload):
@@ -60,14 +60,14 @@ def _autoscaler(scene: Scene, workload: Workload) -> Iterator[Fact]:
         yield configured(workload, f"scales from {least} to {most} pods{', and its autoscaler gets its metrics' if active.get('status') == 'True' else ''}")
 
 
-def _lost_autoscalers(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _lost_autoscalers(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     there = {(kind, name_of(one)) for kind in _REPLICATED[:2] for one in scene.cluster.of(kind, namespace)}
     for (kind, name), scaler in _scalers(scene, namespace).items():
         if kind in _REPLICATED[:2] and (kind, name) not in there:
             yield failed(named(scaler), f"scales the {kind} {name}, which does not exist", "correct scaleTargetRef")
 
 
-def disruption_budgets(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def disruption_budgets(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.kind == "Pod" and workload.lasting and not owner(workload.object)[0]:
         yield failed(workload, "has no controller, so nothing starts it again after a drain", "run it as a Deployment")
     if workload.kind not in _REPLICATED:
@@ -97,18 +97,18 @@ def _evictable(budget: Object, replicas: int) -> int:
     return pods(budget["maxUnavailable"]) if "maxUnavailable" in budget else replicas - pods(budget.get("minAvailable", 0))
 
 
-def zones(scene: Scene) -> Iterator[Fact]:
+def zones(scene: AuditContext) -> Iterator[Fact]:
     yield from guarded("cluster", lambda: _nodes(scene))
     yield from each_workload(scene, _spread)
 
 
-def _zones(scene: Scene) -> dict[str, str]:
+def _zones(scene: AuditContext) -> dict[str, str]:
     """Return the zones of the nodes that have one."""
     nodes = scene.cluster.everywhere("Node")
     return scene.once("zones", lambda: {name_of(one): zone for one in nodes if (zone := dig(one, "metadata", "labels").get(_ZONE))})
 
 
-def _nodes(scene: Scene) -> Iterator[Fact]:
+def _nodes(scene: AuditContext) -> Iterator[Fact]:
     ready = [one for one in scene.cluster.everywhere("Node") if condition(one, "Ready").get("status") == "True"]
     names = sorted({zone for one in ready if (zone := _zones(scene).get(name_of(one)))})
     kernels = {dig(one, "status", "nodeInfo").get("bootID") or name_of(one) for one in ready}
@@ -121,7 +121,7 @@ def _nodes(scene: Scene) -> Iterator[Fact]:
         yield proven("cluster", text) if len(kernels) > 1 else configured("cluster", f"{text}, but only by their labels: they share a single machine")
 
 
-def _spread(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def _spread(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.kind not in _REPLICATED:
         return
     apart = dig(workload.spec, "affinity", "podAntiAffinity")
@@ -140,7 +140,7 @@ def _spread(scene: Scene, workload: Workload) -> Iterator[Fact]:
             yield proven(workload, f"has ready pods in {', '.join(names)}") if len(names) > 1 else configured(workload, "has a rule that spreads its pods")
 
 
-def storage(scene: Scene) -> Iterator[Fact]:
+def storage(scene: AuditContext) -> Iterator[Fact]:
     facts = [*each_namespace(scene, _claims), *each_workload(scene, _volumes)]
     yield from facts
     if all(fact.fallback for fact in facts) and any(scene.cluster.workloads(namespace) for namespace in scene.namespaces):
@@ -148,12 +148,12 @@ def storage(scene: Scene) -> Iterator[Fact]:
         yield configured("cluster", f"no workload has a claim; the storage classes are {classes}") if classes else failed("cluster", "has no StorageClass", "")
 
 
-def _claims(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _claims(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     for claim in scene.cluster.of("PersistentVolumeClaim", namespace):
         yield from guarded(named(claim), partial(_claim, scene, claim))
 
 
-def _claim(scene: Scene, claim: Object) -> Iterator[Fact]:
+def _claim(scene: AuditContext, claim: Object) -> Iterator[Fact]:
     phase, wanted = dig(claim, "status").get("phase", "Pending"), claim["spec"].get("storageClassName")
     if phase == "Bound":
         yield configured(named(claim), f"is bound to a volume, with the access {', '.join(claim['spec'].get('accessModes') or [])}")
@@ -166,7 +166,7 @@ def _claim(scene: Scene, claim: Object) -> Iterator[Fact]:
         yield failed(named(claim), f"is {phase}{lacks}", "set storageClassName to a class whose driver runs")
 
 
-def _volumes(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def _volumes(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     volumes = workload.spec.get("volumes") or []
     written = {mount["name"] for one in workload.containers for mount in one.get("volumeMounts") or [] if not mount.get("readOnly")}
     for volume in volumes:

@@ -10,13 +10,13 @@ from functools import partial
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, fallback, guarded, unknown
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig
 
 _Index = dict[tuple[str, ...], dict[tuple[str | None, ...], list[tuple[Object, Object]]]]
 
 
-def each_workload(scene: Scene, judge: Callable[[Scene, Workload], Iterable[Fact]]) -> Iterator[Fact]:
+def each_workload(scene: AuditContext, judge: Callable[[AuditContext, Workload], Iterable[Fact]]) -> Iterator[Fact]:
     """Judge each workload. Kinds that can't be read leave the item unknown, and so do namespaces in which the judge finds nothing to say."""
     for namespace in scene.namespaces:
         facts = [unknown(gap.facts["subject"], gap.message, gap.facts["fix"]) for gap in scene.cluster.gaps(namespace)]
@@ -25,12 +25,12 @@ def each_workload(scene: Scene, judge: Callable[[Scene, Workload], Iterable[Fact
         yield from facts or [fallback(unknown(f"Namespace {namespace}", *empty))]
 
 
-def each_namespace(scene: Scene, judge: Callable[[Scene, str], Iterable[Fact]]) -> Iterator[Fact]:
+def each_namespace(scene: AuditContext, judge: Callable[[AuditContext, str], Iterable[Fact]]) -> Iterator[Fact]:
     for namespace in scene.namespaces:
         yield from guarded(f"Namespace {namespace}", partial(judge, scene, namespace))
 
 
-def selecting(scene: Scene, kind: str, workload: Workload) -> list[Object]:
+def selecting(scene: AuditContext, kind: str, workload: Workload) -> list[Object]:
     """Return the Services, NetworkPolicies or PodDisruptionBudgets that select a workload's pods. The index keeps the time linear."""
     index: _Index = scene.once(f"{kind} in {workload.namespace}", lambda: _indexed(scene.cluster.of(kind, workload.namespace)))
     near = [pair for keys, by_values in index.items() for pair in by_values.get(tuple(map(workload.labels.get, keys)), ())]
@@ -49,7 +49,7 @@ def _indexed(objects: Iterable[Object]) -> _Index:
     return index
 
 
-def serves(scene: Scene, workload: Workload) -> bool:
+def serves(scene: AuditContext, workload: Workload) -> bool:
     """Tell whether a workload takes requests."""
     return any(map(listens, workload.spec["containers"])) or bool(selecting(scene, "Service", workload))
 

@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, fallback, guarded, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import each_namespace, each_workload, name_of, program, selecting
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig, named
 
 _GATEWAY_API = "gateway.networking.k8s.io"
@@ -34,7 +34,7 @@ _INJECTED = {
 }
 
 
-def network_policies(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def network_policies(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.spec.get("hostNetwork"):
         yield failed(workload, "uses the network of its node, where no policy applies", "remove hostNetwork")
         return
@@ -65,13 +65,13 @@ def _allows_all(rule: Object, peers: str) -> bool:
     return not rule.get("ports") and (not rule.get(peers) or any(map(anybody, rule[peers])))
 
 
-def ingress(scene: Scene) -> Iterator[Fact]:
+def ingress(scene: AuditContext) -> Iterator[Fact]:
     for judge in (_ingresses, _http_routes, _openshift_routes, _side_doors):
         yield from each_namespace(scene, judge)
     yield fallback(unknown("cluster", "no Ingress or route leads to these namespaces"))
 
 
-def _ingresses(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _ingresses(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     for one in scene.cluster.of("Ingress", namespace):
         spec, notes = one["spec"], dig(one, "metadata", "annotations")
         covered = {host for each in spec.get("tls") or [] for host in each.get("hosts") or ["*"]}
@@ -87,11 +87,11 @@ def _ingresses(scene: Scene, namespace: str) -> Iterator[Fact]:
             yield from guarded(named(one), partial(_controller, scene, one))
 
 
-def _services(scene: Scene, namespace: str) -> set[str]:
+def _services(scene: AuditContext, namespace: str) -> set[str]:
     return scene.once(f"names of Services in {namespace}", lambda: set(map(name_of, scene.cluster.of("Service", namespace))))
 
 
-def _controller(scene: Scene, one: Object) -> Iterator[Fact]:
+def _controller(scene: AuditContext, one: Object) -> Iterator[Fact]:
     classes, wanted = set(map(name_of, scene.cluster.everywhere("IngressClass"))), one["spec"].get("ingressClassName")
     if not classes or (wanted and wanted not in classes):
         yield failed(named(one), "has no address, and no IngressClass fits it", "install an ingress controller, and name its class in ingressClassName")
@@ -104,7 +104,7 @@ def _backends(route: Object) -> set[str]:
     return {each["name"] for each in found if each}
 
 
-def _http_routes(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _http_routes(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     for route in filter(_backends, scene.cluster.of(f"HTTPRoute.{_GATEWAY_API}", namespace)):  # the others only redirect
         for parent in dig(route, "status").get("parents") or []:
             for each in parent.get("conditions") or []:
@@ -115,7 +115,7 @@ def _http_routes(scene: Scene, namespace: str) -> Iterator[Fact]:
                 yield from guarded(named(route), partial(_listeners, scene, route, parent))
 
 
-def _listeners(scene: Scene, route: Object, parent: Object) -> Iterator[Fact]:
+def _listeners(scene: AuditContext, route: Object, parent: Object) -> Iterator[Fact]:
     own = route["metadata"]["namespace"]
     home = parent.get("namespace", own)
     gateway = next((one for one in scene.cluster.of(f"Gateway.{_GATEWAY_API}", home) if name_of(one) == parent["name"]), None)
@@ -131,7 +131,7 @@ def _listeners(scene: Scene, route: Object, parent: Object) -> Iterator[Fact]:
                 yield failed(named(route), f"is served without TLS by the listener {one['name']} of {named(gateway)}", "set sectionName to an HTTPS listener")
 
 
-def _openshift_routes(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _openshift_routes(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     for one in scene.cluster.of("Route.route.openshift.io", namespace):
         if (tls := dig(one, "spec", "tls")) and tls.get("insecureEdgeTerminationPolicy") != "Allow":
             yield configured(named(one), "is served with TLS")
@@ -139,7 +139,7 @@ def _openshift_routes(scene: Scene, namespace: str) -> Iterator[Fact]:
             yield failed(named(one), "is served without TLS", "tls: {termination: edge, insecureEdgeTerminationPolicy: Redirect}")
 
 
-def _side_doors(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _side_doors(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     """Find Services that are open to the outside, except those of a controller, and the node ports to which a load balancer sends a route."""
     exposed = [one for one in scene.cluster.of("Service", namespace) if one["spec"].get("type") in ("NodePort", "LoadBalancer")]
     if not exposed:
@@ -162,14 +162,14 @@ def _is_controller(workload: Workload) -> bool:
     )
 
 
-def service_mesh(scene: Scene) -> Iterator[Fact]:
+def service_mesh(scene: AuditContext) -> Iterator[Fact]:
     facts = list(each_workload(scene, _meshed))
     if {fact.text for fact in facts if not fact.fallback} == {_NO_MESH}:
         facts = [failed("cluster", "no workload of these namespaces is in a mesh, so calls between services are encrypted only if they do that themselves", "")]
     yield from facts
 
 
-def _meshed(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def _meshed(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     if not workload.lasting or workload.kind == "DaemonSet" or scene.cluster.gaps(workload.namespace, ("ReplicaSet", "Pod")):
         return  # only the pods show a proxy that was injected
     specs = [pod["spec"] for pod in workload.pods] or [workload.spec]

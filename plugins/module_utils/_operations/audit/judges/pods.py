@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.serv
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import number
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded, proven, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import each_workload, listens, serves
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import admission
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS
@@ -25,13 +25,13 @@ _VOLUMES = {"name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", 
 _FIXED_TAG = re.compile(r"\d+\.\d+\.\d+|(?<![a-z0-9])g?[0-9a-f]{7,}(?![a-z0-9])")
 
 
-def pod_security(scene: Scene) -> Iterator[Fact]:
+def pod_security(scene: AuditContext) -> Iterator[Fact]:
     for facts in scene.cluster.client.map(lambda name: list(guarded(f"Namespace {name}", lambda: _admission(scene, name))), scene.namespaces):
         yield from facts
     yield from (fact for fact in each_workload(scene, _privileges) if not fact.fallback)
 
 
-def _admission(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _admission(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     subject, clock, client = f"Namespace {namespace}", Clock(), scene.cluster.client
     fix = f"kubectl label --overwrite namespace {namespace} {_ENFORCE}=restricted"
     judged = admission.check(Cluster(client, _no_commands, clock.monotonic, clock.sleep), namespace)[0]
@@ -51,7 +51,7 @@ def _no_commands(*_arguments: object, **_options: object) -> NoReturn:
     raise AssertionError("a dry run starts no command")
 
 
-def _privileges(_scene: Scene, workload: Workload) -> Iterator[Fact]:
+def _privileges(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     spec = workload.spec
     for field in ("hostNetwork", "hostPID", "hostIPC"):
         if spec.get(field):
@@ -85,7 +85,7 @@ def _unsafe(container: Object, context: Object) -> Iterator[tuple[str, str]]:
         yield "has no seccomp profile", "seccompProfile: {type: RuntimeDefault}"
 
 
-def resources(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def resources(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     """A limit of CPU is not required: it slows a container down while its node is idle."""
     lacking = {each["name"]: lacks for each in workload.containers if (lacks := _lacks(dig(workload.spec, "resources"), dig(each, "resources")))}
     if lacking:
@@ -108,7 +108,7 @@ def _lacks(*sources: Object) -> list[str]:
     return [name for name, there in (found | {"limit of memory": has("memory", "limits")}).items() if not there]
 
 
-def health_checks(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def health_checks(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     """The first container needs a liveness probe, and so does each with a port. Those that take requests need a readiness probe, too."""
     if not workload.lasting:
         return
@@ -124,7 +124,7 @@ def health_checks(scene: Scene, workload: Workload) -> Iterator[Fact]:
     yield from faults or [configured(workload, "has its health checks")]
 
 
-def immutable_images(_scene: Scene, workload: Workload) -> Iterator[Fact]:
+def immutable_images(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     for container in workload.containers:
         name, image = container["name"], container.get("image", "")
         tag = image.rpartition("/")[2].partition(":")[2]

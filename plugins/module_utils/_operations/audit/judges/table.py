@@ -10,9 +10,9 @@ from functools import partial
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges import access, availability, network, pods, tools
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import each_workload
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 
-Judge = Callable[[Scene], Iterable[Fact]]
+Judge = Callable[[AuditContext], Iterable[Fact]]
 
 JUDGES: Mapping[str, Judge] = {
     "pod-security": pods.pod_security,

@@ -11,7 +11,7 @@ from fnmatch import fnmatchcase
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import condition, each_namespace, name_of, program
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene, Unread
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Unread
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig, named, owner
 
 # Programs, by the last part of their images' names.
@@ -27,7 +27,7 @@ _CATALOGUES = ("CompositeResourceDefinition.apiextensions.crossplane.io", "Resou
 _OLDEST = timedelta(days=8)  # a weekly schedule, and a day to run
 
 
-def _running(scene: Scene, programs: Sequence[str], what: str, kinds: Sequence[str] = ("Deployment", "StatefulSet", "DaemonSet")) -> list[Fact]:
+def _running(scene: AuditContext, programs: Sequence[str], what: str, kinds: Sequence[str] = ("Deployment", "StatefulSet", "DaemonSet")) -> list[Fact]:
     """Judge the workloads that run one of these programs. A single ready one is enough."""
     found, gaps = [], []
     for kind in kinds:
@@ -45,15 +45,15 @@ def _running(scene: Scene, programs: Sequence[str], what: str, kinds: Sequence[s
     return ready or down or gaps[:1] or [unknown("cluster", f"{what} was not seen")]
 
 
-def logs(scene: Scene) -> list[Fact]:
+def logs(scene: AuditContext) -> list[Fact]:
     return _running(scene, _LOGS, "a log agent on the nodes", ["DaemonSet"])
 
 
-def metrics(scene: Scene) -> list[Fact]:
+def metrics(scene: AuditContext) -> list[Fact]:
     return _running(scene, _METRICS, "a collector of metrics")
 
 
-def dashboards(scene: Scene) -> Iterator[Fact]:
+def dashboards(scene: AuditContext) -> Iterator[Fact]:
     found = scene.cluster.everywhere("GrafanaDashboard.grafana.integreatly.org")
     homes = [one["metadata"]["namespace"] for one in scene.cluster.everywhere("Deployment") if "grafana" in name_of(one)]
     found = found or [one for one in scene.cluster.visible("ConfigMap", [*homes, *scene.namespaces]) if "grafana_dashboard" in dig(one, "metadata", "labels")]
@@ -61,18 +61,18 @@ def dashboards(scene: Scene) -> Iterator[Fact]:
     yield configured(named(found[0]), "is a dashboard") if found else unknown("cluster", "no dashboard was seen")
 
 
-def alerts(scene: Scene) -> Iterator[Fact]:
+def alerts(scene: AuditContext) -> Iterator[Fact]:
     yield from _running(scene, _ALERTS, "an Alertmanager")
     files = [one for kind in ("PrometheusRule.monitoring.coreos.com", "VMRule.operator.victoriametrics.com") for one in scene.cluster.everywhere(kind)]
     count = sum("alert" in rule for one in files for group in dig(one, "spec").get("groups") or [] for rule in group.get("rules") or [])
     yield configured("cluster", f"has {count} alert rules; their receivers were not read") if count else unknown("cluster", "no alert rule was seen")
 
 
-def backups(scene: Scene) -> Iterator[Fact]:
+def backups(scene: AuditContext) -> Iterator[Fact]:
     return each_namespace(scene, _velero)
 
 
-def _velero(scene: Scene, namespace: str) -> Iterator[Fact]:
+def _velero(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     subject, schedules = f"Namespace {namespace}", scene.cluster.everywhere("Schedule.velero.io")
     claims = scene.cluster.of("PersistentVolumeClaim", namespace)
     if not claims and not scene.cluster.workloads(namespace):
@@ -103,7 +103,7 @@ def _covers(backup: Object, namespace: str) -> bool:
     return any(fnmatchcase(namespace, each) for each in included) and not any(fnmatchcase(namespace, each) for each in excluded)
 
 
-def images_scanned(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def images_scanned(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     def read() -> dict[tuple[str, str], Object]:
         reports = (dig(one, "report") for one in scene.cluster.of("VulnerabilityReport.aquasecurity.github.io", workload.namespace))
         return {(program(dig(one, "artifact").get("repository", "")), dig(one, "artifact").get(key, "")): one for one in reports for key in ("tag", "digest")}
@@ -123,7 +123,7 @@ def images_scanned(scene: Scene, workload: Workload) -> Iterator[Fact]:
         )
 
 
-def images_signed(scene: Scene) -> Iterator[Fact]:
+def images_signed(scene: AuditContext) -> Iterator[Fact]:
     found = [one for one in scene.cluster.everywhere("ClusterImagePolicy.policy.sigstore.dev") if one["spec"].get("mode", "enforce") == "enforce"]
     if found and not all(dig(scene.cluster.namespace(name), "metadata", "labels").get("policy.sigstore.dev/include") == "true" for name in scene.namespaces):
         found = []
@@ -134,7 +134,7 @@ def images_signed(scene: Scene) -> Iterator[Fact]:
     yield from facts or [unknown("cluster", "no policy of Kyverno or Sigstore that enforces signatures was seen")]
 
 
-def _flux(scene: Scene, workload: Workload) -> Object:
+def _flux(scene: AuditContext, workload: Workload) -> Object:
     """Return the object by which Flux delivers a workload, or an empty one."""
     labels = dig(workload.object, "metadata", "labels")
     for group, kind in _FLUX.items():
@@ -143,7 +143,7 @@ def _flux(scene: Scene, workload: Workload) -> Object:
     return {}
 
 
-def deploy_pipeline(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def deploy_pipeline(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     marks = {*dig(workload.object, "metadata", "annotations"), *dig(workload.object, "metadata", "labels")}
     if source := _flux(scene, workload):
         if source["spec"].get("suspend") or condition(source, "Ready").get("status") == "False":
@@ -156,7 +156,7 @@ def deploy_pipeline(scene: Scene, workload: Workload) -> Iterator[Fact]:
         yield unknown(workload, "neither Flux nor Argo CD delivers it")
 
 
-def rollback(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def rollback(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.kind != "Deployment":
         return
     canaries = scene.once(
@@ -173,7 +173,7 @@ def rollback(scene: Scene, workload: Workload) -> Iterator[Fact]:
         yield unknown(workload, "nothing in the cluster rolls it back: a Deployment only stops a failed rollout")
 
 
-def secret_store(scene: Scene, workload: Workload) -> Iterator[Fact]:
+def secret_store(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     def read() -> dict[str, Object]:
         return {_target(one): one for kind in _STORES for one in scene.cluster.of(kind, workload.namespace)}
 
@@ -199,17 +199,17 @@ def _target(source: Object) -> str:
     return str(spec.get("secretName") or dig(spec, "target").get("name") or dig(spec, "destination").get("name") or name_of(source))
 
 
-def api_gateway(scene: Scene) -> list[Fact]:
+def api_gateway(scene: AuditContext) -> list[Fact]:
     routes = [one for one in scene.cluster.visible("Ingress", scene.namespaces) if any(key.endswith(_GUARDS) for key in dig(one, "metadata", "annotations"))]
     return [configured(named(one), "has a login, a rate limit or a plugin") for one in routes] or _running(scene, _GATEWAYS, "an API gateway")
 
 
-def catalogue(scene: Scene) -> list[Fact]:
+def catalogue(scene: AuditContext) -> list[Fact]:
     offers = [configured(named(one), "offers a type of resource") for kind in _CATALOGUES for one in scene.cluster.everywhere(kind)]
     return offers or [unknown("cluster", "no catalogue of Crossplane, kro or a service broker was seen")]
 
 
-def single_sign_on(scene: Scene) -> list[Fact]:
+def single_sign_on(scene: AuditContext) -> list[Fact]:
     """A hosted control plane hides its settings."""
     servers = [one for one in scene.cluster.visible("Pod", ["kube-system"]) if dig(one, "metadata", "labels").get("component") == "kube-apiserver"]
     flags = {word.partition("=")[0] for one in servers for each in one["spec"]["containers"] for word in [*each.get("command", []), *each.get("args", [])]}

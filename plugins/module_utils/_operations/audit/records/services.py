@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from ssl import SSLCertVerificationError
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, Site
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh as istio
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc.provider import PREFIX
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, proven, unknown
@@ -89,7 +89,7 @@ def https(records: Records) -> Iterator[Fact]:
         if not url.startswith("https://"):
             return
         try:
-            Site(url, records.ca_file).get(_NO_PAGE)
+            HttpEndpoint(url, records.ca_file).get(_NO_PAGE)
             yield proven(service, f"{url} answered, with a certificate that is valid for it")
         except SSLCertVerificationError as error:
             yield failed(service, f"the certificate of {url} is not trusted: {error.verify_message}", "run playbooks/certificates.yml -e renew=true")

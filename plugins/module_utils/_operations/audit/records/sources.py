@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.d
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, guarded, unknown
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 
 KEYS = "create the keys that policy.yml names, and set promotion_signer and promotion_builder (docs/pipelines.md)"
 _SECONDS, _SECONDS_FOR_EACH = 10, 1  # for a registry that does not answer
@@ -59,7 +59,7 @@ class Stored:
 
 
 class Records:
-    def __init__(self, scene: Scene) -> None:
+    def __init__(self, scene: AuditContext) -> None:
         self.scene, self.given, self.site = scene, scene.environment, scene.environment["site"]
         self.client, self.now = scene.cluster.client, scene.now
         self.namespace: str = self.site["services_namespace"]
@@ -163,6 +163,6 @@ def _read(connect: access.Connect, trust: Trust, image: str) -> Stored | Slipway
         return error
 
 
-def judge(facts: Callable[[Records], Iterable[Fact]]) -> Callable[[Scene], Iterable[Fact]]:
+def judge(facts: Callable[[Records], Iterable[Fact]]) -> Callable[[AuditContext], Iterable[Fact]]:
     """Return a judge that has nothing to say without an inventory."""
     return lambda scene: facts(scene.once("records", partial(Records, scene))) if scene.environment else ()

@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterable, Mapping
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import delivery, images, observed, recovery, services
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import judge
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 
-JUDGES: Mapping[str, Callable[[Scene], Iterable[Fact]]] = {
+JUDGES: Mapping[str, Callable[[AuditContext], Iterable[Fact]]] = {
     "network-policies": judge(services.network),
     "images-scanned": judge(images.scanned),
     "images-signed": judge(images.signed),

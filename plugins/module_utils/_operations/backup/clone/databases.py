@@ -9,12 +9,12 @@ from dataclasses import replace
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.plan import Step
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Site
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.server import SECONDS
 
 
-def carry(origin: Site, site: Site, step: Step, label: str) -> None:
+def carry(origin: BackupContext, site: BackupContext, step: Step, label: str) -> None:
     for warning in copy(_server(origin), _server(site), step, label):
         site.progress(warning)
 
@@ -32,7 +32,7 @@ def copy(theirs: Databases, ours: Databases, step: Step, label: str) -> list[str
     return warnings
 
 
-def _server(site: Site) -> Databases:
+def _server(site: BackupContext) -> Databases:
     given = site.results["postgres"]["psql"]
     administrator = given.get("administrator") and {"port": connection.ADMINISTRATOR["port"]["default"], **given["administrator"]}
     _, psql = connection.reach(connection.way({**site.params, **given, "administrator": administrator}), dry_run=False)

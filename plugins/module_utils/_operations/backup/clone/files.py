@@ -16,12 +16,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import CLAIM
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.kinds import Volume
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import carry as program
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part, Site, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Part, kind_of
 
 _CARRY = ("python3", "-B", "-m", program.__name__)
 
 
-def carry(origin: Site, site: Site, step: Step, label: str) -> None:
+def carry(origin: BackupContext, site: BackupContext, step: Step, label: str) -> None:
     (theirs, _), (ours, live) = _opened(origin, step.source), _opened(site, step.part)
     exchange.begin_copy(ours.jobs.client, step.part, label, step.part.namespace, claims.shape(live)["spec"])
     with ours.jobs.holding(step.part, ours.on_copy(step.part, label, step.part.namespace, {}), label) as target:
@@ -35,7 +35,7 @@ def carry(origin: Site, site: Site, step: Step, label: str) -> None:
     exchange.end_copy(ours.jobs.client, step.part, label, step.part.namespace, {})
 
 
-def _opened(site: Site, part: Part) -> tuple[Volume, Object]:
+def _opened(site: BackupContext, part: Part) -> tuple[Volume, Object]:
     kind = kind_of(part.kind, site)
     assert isinstance(kind, Volume)
     if not (claim := kind.jobs.client.get(CLAIM, part.namespace, part.claim)):

@@ -12,17 +12,17 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import OWN_KUBECONFIG, Place, inventories
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Site
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import OWN_KUBECONFIG, EnvironmentSession, inventories
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext
 
 
-def reach(name: str, project_dir: Path, target: Site, roles: Collection[str]) -> Site:
+def reach(name: str, project_dir: Path, target: BackupContext, roles: Collection[str]) -> BackupContext:
     """Return the environment with the results of these roles, and without its store."""
     known = inventories(project_dir)
     if name not in known:
         raise InvalidInput(f"{project_dir / 'inventories'} has no environment {name!r}; {did_you_mean(name, known)}")
     os.environ.pop(OWN_KUBECONFIG, None)  # it leads to the target
-    place = Place(project_dir, os.path.abspath(sys.argv[0]), known[name], None, target.progress)  # noqa: PTH100 - a link into a Python environment must stay one
+    place = EnvironmentSession(project_dir, os.path.abspath(sys.argv[0]), known[name], None, target.progress)  # noqa: PTH100 - a link into a Python environment must stay one
     home = place.note.home
     if home["environment"] == target.environment:
         raise InvalidInput(f"the inventory {known[name]} describes {target.environment}, too: an environment can't be its own source")

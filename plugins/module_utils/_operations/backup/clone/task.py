@@ -13,13 +13,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import databases, files, plan, source
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Site, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.task import Prepared
 
 PLAYBOOK = "clone"
-_CARRIERS: Mapping[str, Callable[[Site, Site, plan.Step, str], None]] = {"postgres": databases.carry}
+_CARRIERS: Mapping[str, Callable[[BackupContext, BackupContext, plan.Step, str], None]] = {"postgres": databases.carry}
 """Each makes the masked copy with a label. All other kinds keep their data on a claim."""
 
 

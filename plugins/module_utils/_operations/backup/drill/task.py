@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.task import changing
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.outcome import ENVIRONMENT, Measured, Outcome, shared_fate
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import Sandbox
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Part, Site, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Copy, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, opened
@@ -96,10 +96,10 @@ def _store(given: Given, outcome: Outcome, progress: Progress) -> Store | None:
     return store
 
 
-def _look(client: Client, site: Site, params: Mapping[str, Any], outcome: Outcome) -> services.Saved:
+def _look(client: Client, site: BackupContext, params: Mapping[str, Any], outcome: Outcome) -> services.Saved:
     """Check that the backups leave out no claim and no secret, and return the saved secrets."""
     secrets: services.Saved = {}
-    home, parts = Home.of(params["home"]), declared(site.results)
+    home, parts = StateBackend.of(params["home"]), declared(site.results)
     before = changing(home, home.store())
     guests = [each["name"] for each in site.results.get("guests", {}).get("environments", ())]
     unknown = claims.undeclared(client, parts, searched(home, [*params["own_namespaces"], *(part.namespace for part in parts)], client, guests))
@@ -120,7 +120,7 @@ def _look(client: Client, site: Site, params: Mapping[str, Any], outcome: Outcom
     return secrets
 
 
-def searched(home: Home, own: Sequence[str], client: Client, known: Collection[str] = ()) -> list[str]:
+def searched(home: StateBackend, own: Sequence[str], client: Client, known: Collection[str] = ()) -> list[str]:
     """Return the namespaces whose claims must be declared. In a cluster that the environment has made, those are all except the ones of its guests.
 
     ``known``: guests that may have no release yet, which would label their namespace.
@@ -141,7 +141,7 @@ def _named(names: Sequence[str]) -> str:
 class Drill:
     """The steps inside the namespace."""
 
-    site: Site
+    site: BackupContext
     box: Sandbox
     outcome: Outcome
     secrets: services.Saved

@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import POD
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import CONTAINER, RUN, Source, Work, short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import points, steps
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Fingerprint, Item, Part, Point, Site
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Fingerprint, Item, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.restic import Restic
 
@@ -49,7 +49,7 @@ def fingerprint_of(items: Mapping[str, Any]) -> Fingerprint:
 class Jobs:
     """The Jobs of an environment. Each runs in the namespace of its part, unless another is named."""
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: BackupContext) -> None:
         self.site = site
 
     @cached_property

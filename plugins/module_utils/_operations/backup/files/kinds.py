@@ -18,7 +18,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import CLAIM, COPY, PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import Jobs, fingerprint_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import Source, short
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import OF_USERS, Copy, Fingerprint, Kept, Part, Point, Site, Target
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import (
+    OF_USERS,
+    BackupContext,
+    Copy,
+    Fingerprint,
+    Kept,
+    Part,
+    Point,
+    Target,
+)
 
 _RESTORED = "slipway.platform/restored"
 """Annotation of a restored copy: its moment, the claim that it came from, and the fingerprint and the damage that the Job found."""
@@ -33,7 +42,7 @@ class Volume:
     stops_services = True
     method = "files"
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: BackupContext) -> None:
         self.site, self.jobs = site, Jobs(site)
 
     def source(self, part: Part) -> Source:

@@ -89,7 +89,7 @@ class Databases:
         )
         last += f"DROP DATABASE IF EXISTS {name} WITH (FORCE);\nBEGIN;\nALTER DATABASE {new} RENAME TO {name};\n{_closed(name, database)}COMMIT;\n"
         lacking = [each for each in found.own if each not in {f"the setting {key}" for key in settings}]
-        left_out, warnings = load.staged(stream, stage, staging.Found(found.trusted, found.extensions, lacking), self.psql, self.programs, last, mask)
+        left_out, warnings = load.staged(stream, stage, staging.DatabaseFacts(found.trusted, found.extensions, lacking), self.psql, self.programs, last, mask)
         return warnings + ([f"The copy of {database} lacks its {', '.join(left_out)}; set them again after the swap."] if left_out else [])
 
     def take(self, database: str, label: str, origin: Databases) -> list[str]:

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import literal
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Fingerprint, Kept, Part, Point, Site, Target
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Copy, Fingerprint, Kept, Part, Point, Target
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import mark, pods, recovery, server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.catalog import Catalog
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
@@ -32,7 +32,7 @@ _SAVE_SECONDS, _LIST_SECONDS = 180, 20
 class Postgres:
     stops_services = False
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: BackupContext) -> None:
         self._site, self._result, self._ticker = site, site.results["postgres"], Ticker(site.progress)
         self._namespace: str = self._result["namespace"]
 

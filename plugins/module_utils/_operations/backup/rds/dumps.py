@@ -25,7 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sq
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import jobs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import SCRATCH, Source, environment, short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import points
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Fingerprint, Part, Point, Site
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Fingerprint, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import name_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds import mark
@@ -106,7 +106,7 @@ def ensure_login(client: Client, psql: InPod, part: Part, check_mode: bool) -> b
 class Dump:
     """A dump in the store, read by restic on this machine."""
 
-    def __init__(self, site: Site, part: Part, point: Point) -> None:
+    def __init__(self, site: BackupContext, part: Part, point: Point) -> None:
         self._restic, self._database = Restic(site.store, jobs.repository(part)), part.database
         data = next((each.data for each in points.among(self._restic.snapshots()) if each.record == point.id), None)
         if data is None:

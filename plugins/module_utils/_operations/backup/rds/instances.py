@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields, read, settle
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.backups import Log, Place, Snapshot
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.backups import Log, RestoreSettings, Snapshot
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
 
 SECONDS = 6 * 3600
@@ -70,11 +70,11 @@ class Instances:
                     settle.settled(self.aws, Request(name, timeout=SECONDS))
                 self.aws.find("rds", "delete_db_instance", DBInstanceIdentifier=name, SkipFinalSnapshot=True, DeleteAutomatedBackups=True)
 
-    def _place(self, version: str) -> Place:
+    def _place(self, version: str) -> RestoreSettings:
         live = self.live()
         same_major = version.partition(".")[0] == live["EngineVersion"].partition(".")[0]
         parameters = fields.parameter_group(live) if same_major else None
-        return Place(live["DBInstanceClass"], fields.subnet_group(live), fields.now(live, "security_groups"), parameters, backup_days=0)
+        return RestoreSettings(live["DBInstanceClass"], fields.subnet_group(live), fields.now(live, "security_groups"), parameters, backup_days=0)
 
     def _made(self, label: str, source: str, restore: Callable[[str], None]) -> Instance:
         """Return the copy once the administrator has a password for it. One that a killed run began is taken as it is."""

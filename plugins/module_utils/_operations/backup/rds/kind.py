@@ -25,7 +25,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds im
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import Jobs
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Fingerprint, Kept, Part, Point, Site, Target, differences
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import (
+    BackupContext,
+    Copy,
+    Fingerprint,
+    Kept,
+    Part,
+    Point,
+    Target,
+    differences,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.databases import Databases, name_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds import dumps, indexes, mark, states
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.instances import SECONDS, Instance, Instances
@@ -40,7 +49,7 @@ _CONFIG_MAP, _POLICY = BUILT_IN["", "v1", "ConfigMap"], BUILT_IN["networking.k8s
 class Rds:
     stops_services = False
 
-    def __init__(self, site: Site) -> None:
+    def __init__(self, site: BackupContext) -> None:
         self._site, self._result, self._ticker, self._jobs = site, site.results["postgres"], Ticker(site.progress), Jobs(site)
         self._name: str = self._result["instance_arn"].rpartition(":")[2]
         self._namespace: str = self._result["psql"]["namespace"]

@@ -57,7 +57,7 @@ class Plan:
     moment: datetime | None = None
 
 
-def plan(swaps: Swaps, request: Request, wanted: moments.Wanted) -> Plan:
+def plan(swaps: Swaps, request: Request, wanted: moments.RecoveryTarget) -> Plan:
     """Choose the state of each part. This only reads."""
     own = chosen(declared(swaps.site.results), request.service, request.resource)
     saved = [part for part in own if not part.dispensable]
@@ -78,14 +78,14 @@ def plan(swaps: Swaps, request: Request, wanted: moments.Wanted) -> Plan:
     return Plan(parts, _action(request, parts, goal), targets, lines, max(moments.moment_of(target, kept[name]) for name, target in targets.items()))
 
 
-def _target(wanted: moments.Wanted, kept: Kept, part: Part, among_others: bool) -> Target:
+def _target(wanted: moments.RecoveryTarget, kept: Kept, part: Part, among_others: bool) -> Target:
     try:
         return moments.target(wanted, kept, part.name)
     except InvalidInput as error:
         raise InvalidInput(error.message + (". To restore a single part, add -e resource=NAME" if among_others else "")) from None
 
 
-def _described(name: str, target: Target, kept: Kept, wanted: moments.Wanted) -> str:
+def _described(name: str, target: Target, kept: Kept, wanted: moments.RecoveryTarget) -> str:
     earlier = ", its last point before that moment" if isinstance(target, Point) and isinstance(wanted, datetime) else ""
     return f"{name} returns to {tell.when(moments.moment_of(target, kept))}{earlier}"
 

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import POINT_NAME, Part, Point, Site, by_kind
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import POINT_NAME, BackupContext, Part, Point, by_kind
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
 
 
@@ -28,7 +28,7 @@ def point_name(given: str, now: datetime) -> str:
     return given or f"manual-{now:%Y%m%d-%H%M%S}"
 
 
-def save(site: Site, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
+def save(site: BackupContext, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
     """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet."""
     points: list[Point] = []
     failures: list[tuple[str, SlipwayError]] = []

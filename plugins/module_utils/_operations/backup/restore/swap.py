@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, LeaseLost, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Kind, Part, Site, by_kind
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Copy, Kind, Part, by_kind
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.journal import DONE, PREPARING, READY, SWAPPING, Journal, Swap
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.services import Services
@@ -20,12 +20,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 @dataclass(frozen=True)
 class Swaps:
-    site: Site
+    site: BackupContext
     journal: Journal
     services: Services
 
     @classmethod
-    def of(cls, site: Site) -> Swaps:
+    def of(cls, site: BackupContext) -> Swaps:
         store = Store.of(site.params["state"])
         if store is None:
             raise NotFound(f"{site.environment} has no cluster; to rebuild the whole environment, run restore.yml without a service")

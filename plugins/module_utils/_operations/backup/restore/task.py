@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Point, Site, declared, kept_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Point, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import bring, save, tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.journal import Swap
@@ -164,18 +164,18 @@ def _swapped(swaps: Swaps, swap: Swap) -> list[str]:
     return lines
 
 
-def _revisions(site: Site) -> list[history.Revision]:
+def _revisions(site: BackupContext) -> list[history.Revision]:
     namespace = site.params["services_namespace"]
     return list(history.read(Swaps.of(site).services.client, namespace, namespace))
 
 
-def _jobs(site: Site, manifests: Iterable[Object]) -> list[Object] | None:
+def _jobs(site: BackupContext, manifests: Iterable[Object]) -> list[Object] | None:
     """Return the Jobs of migrations, if they matter. A rebuild has just taken its data from the store, and must not wait for a point of it."""
     store = Store.of(site.params["state"]) if any(map(migrations.inputs_of, manifests)) else None
     return migrations.read(store.client, site.params["services_namespace"]) if store and not notes.read(store).plan else None
 
 
-def _commands(site: Site) -> Mapping[str, str]:
+def _commands(site: BackupContext) -> Mapping[str, str]:
     return site.params.get("commands") or {}
 
 

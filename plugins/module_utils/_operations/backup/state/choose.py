@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 
 @dataclass(frozen=True)
-class Scene:
+class RecoveryCatalog:
     """``histories``: oldest first. ``current``: the cluster's, or "". ``states``: lists those of a history. ``empty``: the cluster has never held data."""
 
     histories: Sequence[str]
@@ -36,7 +36,7 @@ class Source:
     over: bool = True
 
 
-def source(scene: Scene, history: str, wanted: moments.Wanted) -> Source | None:
+def source(scene: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source | None:
     """Return None if nothing is lost, and nothing earlier is asked for."""
     notes = scene.notes
     if history or wanted != moments.LATEST or scene.empty:
@@ -48,11 +48,11 @@ def source(scene: Scene, history: str, wanted: moments.Wanted) -> Source | None:
     return None if notes.rebuilt else _first(scene, [name for name in reversed(scene.histories) if name < scene.current], wanted)
 
 
-def _first(scene: Scene, histories: Sequence[str], wanted: moments.Wanted) -> Source | None:
+def _first(scene: RecoveryCatalog, histories: Sequence[str], wanted: moments.RecoveryTarget) -> Source | None:
     return next((Source(name, found) for name in histories if (found := holding(scene.states(name), wanted))), None)
 
 
-def _refuse(scene: Scene, history: str, wanted: moments.Wanted) -> Source:
+def _refuse(scene: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source:
     states = [each for name in ([history] if history else scene.histories) for each in scene.states(name)]
     where = f"the history {history}" if history else "the store"
     if not states or wanted == moments.LATEST:

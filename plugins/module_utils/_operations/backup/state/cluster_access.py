@@ -18,20 +18,20 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part, Site, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Part, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, of_cluster
 
 
 @dataclass(frozen=True)
-class Place:
+class ClusterAccess:
     """``option``: the option ``site``."""
 
     option: Mapping[str, Any]
-    home: Home
+    home: StateBackend
     progress: Progress
 
     @cached_property
@@ -71,7 +71,7 @@ class Place:
         given, kubeconfig = Given.of(self.option["backups"]), str(self.home.kubeconfig) if self.cluster else ""
         return of_cluster(replace(given, kubeconfig=kubeconfig, secrets={**given.secrets, "kubeconfig": kubeconfig}))[0]
 
-    def site(self, store: Store | None) -> Site:
+    def site(self, store: Store | None) -> BackupContext:
         option = {**self.option, "state": {**self.option["state"], "kubeconfig": str(self.home.kubeconfig)}}
         return replace(site_of(option, self.progress, with_store=False), store=store)
 

@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.docu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Bucket
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import notes
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State
 
 _OF_THE_CLUSTER = (journal.GROUP, notes.GROUP, sleep_record.GROUP)
@@ -37,7 +37,7 @@ _ONLY_GROW = (ledgers.GROUP, confirmation.GROUP)
 _SET = "services"
 
 
-def read_state(place: Place, cluster: Store, key_files: Mapping[str, str]) -> State:
+def read_state(place: ClusterAccess, cluster: Store, key_files: Mapping[str, str]) -> State:
     """``key_files``: paths by setting. A file that this machine lacks is left out."""
     client, namespace = cluster.client, place.home.services_namespace
     stored = secrets.read(client, _SET, place.given.secrets["namespace"])
@@ -67,12 +67,12 @@ def _plain(secret: Stored) -> Object:
     return to_object(replace(secret, labels=own[0], annotations=own[1], resource_version=""))
 
 
-def _managed(place: Place, known: Sequence[str]) -> dict[str, dict[str, Any]]:
+def _managed(place: ClusterAccess, known: Sequence[str]) -> dict[str, dict[str, Any]]:
     found = read.below(place.aws, f"{place.given.secrets['prefix']}/", known)
     return {name: {"text": each.text, "tags": {key: each.tags[key] for key in each.tags.keys() & {ID}}} for name, each in found.items()}
 
 
-def put_files(place: Place, state: State, key_files: Mapping[str, str], ledger: Path, over: bool) -> Iterator[str]:
+def put_files(place: ClusterAccess, state: State, key_files: Mapping[str, str], ledger: Path, over: bool) -> Iterator[str]:
     """Write the CA, the descriptions of services, the ledger and the signers' keys to this machine. Yield warnings. ``over``: replace what it has."""
     home = place.home
     files.make_state_folder(home.state_dir)
@@ -94,7 +94,7 @@ def put_files(place: Place, state: State, key_files: Mapping[str, str], ledger: 
         files.write_if_different(path, content)
 
 
-def put_state(place: Place, cluster: Store, state: State, over: bool) -> Iterator[str]:
+def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) -> Iterator[str]:
     """Write secrets, documents and releases. Yield warnings. Without ``over``, add only what is missing."""
     client, namespace, settings = cluster.client, place.home.services_namespace, place.given.settings
     # This run has opened the store with today's credentials.
@@ -118,7 +118,7 @@ def put_state(place: Place, cluster: Store, state: State, over: bool) -> Iterato
         history.put(client, namespace, namespace, state.revisions)
 
 
-def _put_in_vault(place: Place, state: State, spared: str, over: bool) -> Iterator[str]:
+def _put_in_vault(place: ClusterAccess, state: State, spared: str, over: bool) -> Iterator[str]:
     """The state has the mirrors of Vault's secrets. It may also be older than the move to Vault."""
     stored = former.in_cluster({each.name: each for each in map(from_object, state.secrets)})
     asked, prefix = state.results.get("secrets", {}).get("names") or (), f"slipway/{place.home.environment}/"
@@ -127,7 +127,7 @@ def _put_in_vault(place: Place, state: State, spared: str, over: bool) -> Iterat
     return vault.put_back(stores.folder(place.given.secrets), {name: each for name, each in saved.items() if name != spared}, over)
 
 
-def _put_managed(place: Place, managed: Mapping[str, Mapping[str, Any]], over: bool) -> None:
+def _put_managed(place: ClusterAccess, managed: Mapping[str, Mapping[str, Any]], over: bool) -> None:
     given = place.given.secrets
     wanted = [
         options.Secret(f"{given['prefix']}/{name}", text=each["text"], tags=tags.texts({**given["tags"], **each["tags"]})) for name, each in managed.items()

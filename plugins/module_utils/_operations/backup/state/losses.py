@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.exchange import SWAPPED
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Part
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import server
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import RELEASES, SECRETS, Notes
 
 _CLAIM, _POD, _DEPLOYMENT = BUILT_IN["", "v1", "PersistentVolumeClaim"], BUILT_IN["", "v1", "Pod"], BUILT_IN["apps", "v1", "Deployment"]
@@ -24,7 +24,7 @@ _ANY = "any"
 """The identity of a holder that a restore has put in place."""
 
 
-def is_empty(place: Place, notes: Notes) -> bool:
+def is_empty(place: ClusterAccess, notes: Notes) -> bool:
     """Tell whether the environment has never held data in this cluster. Results say nothing: this machine may have kept them from another cluster."""
     if place.cluster is None:
         return True
@@ -34,7 +34,7 @@ def is_empty(place: Place, notes: Notes) -> bool:
     return not any(each.type.startswith(BINDING) for each in secrets.read(client, namespace=place.option["store_namespace"]).store.values())
 
 
-def holders(place: Place, client: Client) -> dict[str, str]:
+def holders(place: ClusterAccess, client: Client) -> dict[str, str]:
     """Return the identity of the claim, namespace or server that holds each piece of data now; "" if there is none."""
     namespaces = {SECRETS: place.option["store_namespace"], RELEASES: place.home.services_namespace}
     found = {name: _identity(client.get(secrets.NAMESPACES, None, namespace)) for name, namespace in namespaces.items()}
@@ -45,14 +45,14 @@ def holders(place: Place, client: Client) -> dict[str, str]:
     return found
 
 
-def exists(place: Place, part: Part) -> bool:
+def exists(place: ClusterAccess, part: Part) -> bool:
     """Tell whether a part has a holder, which may have outlived all else of its environment."""
     if part.kind == "rds":
         return bool(place.rds_name) and has_instance(place)
     return bool(place.cluster and _holder(place, place.cluster.client, part))
 
 
-def _holder(place: Place, client: Client, part: Part) -> str:
+def _holder(place: ClusterAccess, client: Client, part: Part) -> str:
     if part.kind == "rds":  # a restore replaces the instance, and keeps its name
         return _ANY if has_instance(place) else ""
     if part.kind == "postgres" and lacks_server(client, part):
@@ -65,7 +65,7 @@ def _identity(holder: Object | None) -> str:
     return holder["metadata"]["uid"] if holder and not holder["metadata"].get("deletionTimestamp") else ""
 
 
-def has_instance(place: Place) -> bool:
+def has_instance(place: ClusterAccess) -> bool:
     return read.instance(place.aws, place.rds_name) is not None
 
 

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.choose import Chosen, as_released
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import Scene, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents, history
@@ -25,7 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import choose, images, live, losses, notes, save
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Saved
@@ -47,7 +47,7 @@ class Result:
     warnings: list[str] = field(default_factory=list)
 
 
-def plan(place: Place, to: str, name: str) -> Result:
+def plan(place: ClusterAccess, to: str, name: str) -> Result:
     """Choose what comes back, and show it. This only reads."""
     asked = {"to": "" if to == moments.LATEST else to, "history": name}
     wanted, cluster = moments.read(to or moments.LATEST, utc_now()), _cluster_if_any(place)
@@ -65,7 +65,7 @@ def plan(place: Place, to: str, name: str) -> Result:
         raise Conflict(
             f"{place.home.environment} has data that was never saved to this store, and a rebuild would replace it: first run {place.command('site')}"
         )
-    scene = choose.Scene([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
+    scene = choose.RecoveryCatalog([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
     source = choose.source(scene, name, wanted)
     if source is None:
         place.progress("No data is absent. To return to earlier data, add -e to=... or -e history=NAME; for one service, also -e service=NAME")
@@ -80,7 +80,7 @@ def plan(place: Place, to: str, name: str) -> Result:
     return Result(False, asdict(made), f"bring back {what} from the history {made.history}")
 
 
-def _cluster_if_any(place: Place) -> documents.Store | None:
+def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
     try:
         return place.cluster
     except Unreachable as error:
@@ -88,7 +88,7 @@ def _cluster_if_any(place: Place) -> documents.Store | None:
         raise Unreachable(f"{error.message}\nSo it is unknown which data is lost. Bring the cluster back, or {remove}; then repeat this command.") from None
 
 
-def _with_parts(place: Place, made: Plan, state: State, only: Sequence[str] | None) -> Plan:
+def _with_parts(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> Plan:
     parts = [part for part in state.parts if only is None or part.name in only]
     if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
         parts = [part for part in parts if part.kind != "rds"]  # RDS has outlived the cluster, and is newer than any backup
@@ -100,7 +100,7 @@ def _with_parts(place: Place, made: Plan, state: State, only: Sequence[str] | No
     return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers, keeps=keeps)
 
 
-def _described(place: Place, made: Plan, source: choose.Source, state: State, scene: choose.Scene) -> list[str]:
+def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: State, scene: choose.RecoveryCatalog) -> list[str]:
     goal = "the last backup" if made.to == moments.LATEST else made.to
     serving = history.current(state.revisions)
     lines = [f"From the history {made.history} in {place.given.settings.store.location}:"]
@@ -118,7 +118,7 @@ def _described(place: Place, made: Plan, source: choose.Source, state: State, sc
 
 @dataclass(frozen=True)
 class Rebuild:
-    place: Place
+    place: ClusterAccess
     plan: Plan
 
     @cached_property
@@ -250,6 +250,6 @@ class Rebuild:
 
     def _released(self, scope: Mapping[str, Any], services: Sequence[Mapping[str, Any]]) -> Result:
         own = self.place.cluster if self.plan.restored or not self.plan.over else None
-        scene = Scene(scope, None, kept.Kept(own, self.place.home.state_dir), self._revisions())
+        scene = ReleaseState(scope, None, kept.Kept(own, self.place.home.state_dir), self._revisions())
         results = {f"{role}_result": self._state.results[role] for role in ("image", "release") if role in self._state.results and self.plan.over}
         return Result(serving=as_released(scene, checkout.listed(services, Path(scope["project_dir"]))), results_of_roles=results)

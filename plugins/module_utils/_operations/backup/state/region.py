@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Given, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, notes, rebuild
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
 
 FORMAT = stored.Format("note on the region")
@@ -71,7 +71,7 @@ def _names(text: str, region: str) -> bool:
     return re.search(rf"(?<![a-z]){re.escape(region)}(?![0-9])", text) is not None
 
 
-def plan(place: Place, to: str, name: str) -> Result:
+def plan(place: ClusterAccess, to: str, name: str) -> Result:
     """Show what comes back in the region of ``place``. This only reads, and not the state folder, which may lead to the lost region."""
     home, region = place.home, place.home.aws["region"]
     with tempfile.TemporaryDirectory(prefix="slipway-failover-") as folder:
@@ -86,7 +86,7 @@ def plan(place: Place, to: str, name: str) -> Result:
     return Result(change=f"move {home.environment} to {region}")
 
 
-def _refuse_old_data(place: Place) -> None:
+def _refuse_old_data(place: ClusterAccess) -> None:
     """A rebuild takes data that it finds for newer than the backups. Here it would be that of the time before an earlier failover."""
     cluster = [] if losses.is_empty(place, notes.read(place.cluster)) else [f"the cluster {place.home.cluster}"]
     instance = [f"the RDS instance {place.rds_name}"] if place.rds_name and losses.has_instance(place) else []
@@ -97,7 +97,7 @@ def _refuse_old_data(place: Place) -> None:
         )
 
 
-def leave(place: Place) -> Result:
+def leave(place: ClusterAccess) -> Result:
     """Put aside this machine's files about another region, so that no task follows them there."""
     home = place.home
     cached = [path for name in _CACHED if (path := home.state_dir / name).exists()]

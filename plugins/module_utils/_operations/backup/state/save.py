@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save as parts
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import images, live, losses, notes
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, found, remembered
@@ -45,7 +45,7 @@ class Result:
         return bool(self.saved)
 
 
-def save(place: Place, request: Request, check_mode: bool, with_parts: str = "") -> Result:
+def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: str = "") -> Result:
     """``with_parts``: also save the parts, as a point of this name. An environment that lacks data saves no state: it would hide the good one."""
     cluster = place.cluster
     if cluster is None:
@@ -79,14 +79,14 @@ def save(place: Place, request: Request, check_mode: bool, with_parts: str = "")
     return Result([*points, *done.saved], [*warnings, *done.warnings])
 
 
-def _save_parts(place: Place, cluster: documents.Store, store: Store, intact: Sequence[Part], name: str) -> list[str]:
+def _save_parts(place: ClusterAccess, cluster: documents.Store, store: Store, intact: Sequence[Part], name: str) -> list[str]:
     """Return the names of the saved parts. Some can't be saved before the first release, and have no data until then."""
     namespace = place.home.services_namespace
     early = not history.current(history.read(cluster.client, namespace, namespace))
     return [point.part for point in parts.save(place.site(store), intact, name, quick=True, early=early)]
 
 
-def _save_state(place: Place, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:
+def _save_state(place: ClusterAccess, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:
     saved, state = Saved(store), live.read_state(place, cluster, request.key_files)
     state, warnings = _with_absent_keys(state, saved, request.key_files)
     folder = place.site(None).results.get("registry", {}).get("data_dir")
@@ -114,7 +114,7 @@ def _with_absent_keys(state: State, saved: Saved, key_files: Mapping[str, str]) 
     return replace(state, keys={**state.keys, **{name: earlier[name] for name in absent & earlier.keys()}}), warnings
 
 
-def _expire(saved: Saved, place: Place) -> list[str]:
+def _expire(saved: Saved, place: ClusterAccess) -> list[str]:
     try:
         saved.expire(place.given.settings.keep, utc_now())
     except LeaseLost:

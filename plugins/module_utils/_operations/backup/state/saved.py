@@ -116,7 +116,7 @@ def expired(snapshots: Sequence[Snapshot], limit: datetime) -> list[Snapshot]:
     return [each for each in snapshots if each.at < limit][:-1]
 
 
-def holding(snapshots: Sequence[Snapshot], wanted: moments.Wanted) -> Snapshot | None:
+def holding(snapshots: Sequence[Snapshot], wanted: moments.RecoveryTarget) -> Snapshot | None:
     """Return the state that held at a moment, or that was saved with a point."""
     if isinstance(wanted, datetime):
         return next((each for each in reversed(snapshots) if each.at <= wanted), None)

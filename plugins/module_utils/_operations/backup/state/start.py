@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.backups import final_snapshots
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal, tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, notes
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import REPOSITORY, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
@@ -54,7 +54,7 @@ class Absent:
     in_use: bool = False
 
 
-def check(place: Place, request: Request, check_mode: bool) -> Result:
+def check(place: ClusterAccess, request: Request, check_mode: bool) -> Result:
     """Raise ``Conflict`` if data is absent, and the person must choose."""
     try:
         noted = notes.read(place.cluster) if place.option["backups"] else Notes()
@@ -81,7 +81,7 @@ def check(place: Place, request: Request, check_mode: bool) -> Result:
     return Result(in_use or noted.unfinished, begins, told)
 
 
-def _refuse_unfinished(place: Place, noted: Notes, request: Request) -> None:
+def _refuse_unfinished(place: ClusterAccess, noted: Notes, request: Request) -> None:
     if noted.plan and noted.unfinished and not (request.chosen and request.whole):
         raise Conflict(
             f"a rebuild of {place.home.environment} has not ended, so services could find half of their data; nothing was changed\n"
@@ -93,7 +93,7 @@ def _refuse_unfinished(place: Place, noted: Notes, request: Request) -> None:
             raise Conflict(f"a run began to {swap.action}, and has not ended; nothing was changed\n  next:  {place.command(swap.playbook, **swap.asked)}")
 
 
-def _in_the_store(place: Place, noted: Notes, request: Request) -> Absent | None:
+def _in_the_store(place: ClusterAccess, noted: Notes, request: Request) -> Absent | None:
     if not place.option["backups"] or noted.unfinished:
         return None
     location = place.given.settings.store.location
@@ -114,7 +114,7 @@ def _in_the_store(place: Place, noted: Notes, request: Request) -> Absent | None
     return Absent(f"  the history {histories[0]} in {location} has {names}", commands, in_use=stores.remembered(place.given).history in histories)
 
 
-def _newest(place: Place) -> tuple[str, list[str], str]:
+def _newest(place: ClusterAccess) -> tuple[str, list[str], str]:
     """Describe the newest history with data. Also return the names of all such histories, the newest first, and the key that a restore needs."""
     given = place.given
     where, memory = object_storage.of(given, place.progress), stores.remembered(given)
@@ -136,7 +136,7 @@ def _newest(place: Place) -> tuple[str, list[str], str]:
     return listed.removeprefix("and "), names, given.key
 
 
-def _in_a_snapshot(place: Place, request: Request) -> Absent | None:
+def _in_a_snapshot(place: ClusterAccess, request: Request) -> Absent | None:
     if not place.rds_name or request.snapshot or losses.has_instance(place):
         return None
     for last in final_snapshots(place.aws, place.rds_name)[-1:]:
@@ -145,7 +145,7 @@ def _in_a_snapshot(place: Place, request: Request) -> Absent | None:
     return None
 
 
-def _begin(place: Place, noted: Notes, lost: Sequence[str], in_use: bool) -> None:
+def _begin(place: ClusterAccess, noted: Notes, lost: Sequence[str], in_use: bool) -> None:
     """Leave the history that has the lost data, so that nothing expires it. A cluster without one gets it from the role ``backup``."""
     assert place.cluster is not None
     if in_use:

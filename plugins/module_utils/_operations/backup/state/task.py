@@ -12,10 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import rebuild, region, save, start
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import Place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Plan
 
 
@@ -73,10 +73,10 @@ def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress)
     return by_name[step]()
 
 
-def _place(params: Mapping[str, Any], progress: Progress) -> Place:
+def _place(params: Mapping[str, Any], progress: Progress) -> ClusterAccess:
     if not params["home"]:
         raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
-    return Place(params["site"], Home.of(params["home"]), progress)
+    return ClusterAccess(params["site"], StateBackend.of(params["home"]), progress)
 
 
 def _saving(params: Mapping[str, Any]) -> save.Request:

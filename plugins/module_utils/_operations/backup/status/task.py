@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.d
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Kind, Part, Site, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Kind, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge
 
@@ -59,7 +59,7 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
     return Result([{"subject": one.subject, "check": one.check, "verdict": str(one.verdict), "reason": one.reason} for one in found], attention(found))
 
 
-def _began(site: Site) -> datetime:
+def _began(site: BackupContext) -> datetime:
     for history in site.store.histories():
         if history.name == site.store.history:
             began: datetime = history.began
@@ -67,7 +67,7 @@ def _began(site: Site) -> datetime:
     raise NotFound(f"the cluster saves nothing to {site.store.location} yet; run site.yml")
 
 
-def _parts(site: Site, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
+def _parts(site: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
     for kind, parts in by_kind(declared(site.results), site):
         try:
             judged = [judge.backup(kept, objectives, began, utc_now(), nights) for kept in _in_time(kind, parts)]

@@ -38,7 +38,7 @@ def of_pods(bucket: Bucket, partition: str, read_only: bool, keys: str = "histor
     ]
 
 
-def wanted(given: Given, place: object_storage.Place) -> dict[str, Any]:
+def wanted(given: Given, place: object_storage.ObjectStorage) -> dict[str, Any]:
     """Return the options for ``s3_bucket``; empty unless the bucket is Slipway's or absent, and this machine has its owner's credentials."""
     if not isinstance(place, InBucket) or place.named:
         return {}
@@ -90,7 +90,7 @@ def _is_ours(place: InBucket, environment: str) -> bool:
     return empty and bool(_lock(place))
 
 
-def check_lock(place: object_storage.Place, managed: bool) -> list[str]:
+def check_lock(place: object_storage.ObjectStorage, managed: bool) -> list[str]:
     """Compare the bucket's lock with the inventory, and return warnings. Raise if it is shorter, and this run can't change that."""
     if not isinstance(place, InBucket) or place.bucket.endpoint or not (place.bucket.lock or managed):
         return []

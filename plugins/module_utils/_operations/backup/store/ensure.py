@@ -30,7 +30,7 @@ class Plan:
     """``given``: with the cluster's store. ``label``: None for a new store. ``password``: empty if unknown. ``people``: empty until a key is generated."""
 
     given: Given
-    place: object_storage.Place
+    place: object_storage.ObjectStorage
     memory: Memory
     label: Label | None
     password: str = field(repr=False)

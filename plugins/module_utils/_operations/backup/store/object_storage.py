@@ -28,7 +28,7 @@ FULL = re.compile(r"no space left|disk quota|Quota\w*Exceeded|quota exceeded|Sto
 _RESERVE = 64 * MIB  # restic needs room even to delete
 
 
-class Place(Protocol):
+class ObjectStorage(Protocol):
     """Names are relative to the store. Only a file that surely does not exist is None; all else raises."""
 
     def read(self, name: str) -> bytes | None: ...
@@ -44,7 +44,7 @@ class Place(Protocol):
         """Raise if the store is known to lack room for ``size`` more bytes."""
 
 
-def of(given: Given, progress: Progress) -> Place:
+def of(given: Given, progress: Progress) -> ObjectStorage:
     store = given.settings.store
     if isinstance(store, Folder):
         return InFolder(store)
@@ -131,7 +131,7 @@ class NoBucket(NotFound):
 class Absent:
     """A bucket that the run has yet to create."""
 
-    def read(self, name: str) -> bytes | None:  # noqa: ARG002  signature of Place
+    def read(self, name: str) -> bytes | None:  # noqa: ARG002  signature of ObjectStorage
         return None
 
     def names(self, folder: str) -> list[str]:  # noqa: ARG002

@@ -79,7 +79,7 @@ class Store:
     """``history``: the one to read and write; empty if the cluster has none in this store yet."""
 
     given: Given
-    place: object_storage.Place
+    place: object_storage.ObjectStorage
     password: str = field(repr=False)
     history: str
     progress: Progress
@@ -188,12 +188,12 @@ def of_cluster(given: Given, new_store: bool = False) -> tuple[Given, Memory]:
     return at(theirs if has_it(theirs) or not (new_store or has_it(own)) else own), memory
 
 
-def histories(place: object_storage.Place) -> list[History]:
+def histories(place: object_storage.ObjectStorage) -> list[History]:
     """Return the histories, the oldest first. This needs no key."""
     return [History(name, datetime.strptime(name[:15], _BEGAN).replace(tzinfo=UTC)) for name in place.names(HISTORIES) if _HISTORY.fullmatch(name)]
 
 
-def label_of(given: Given, place: object_storage.Place, memory: Memory) -> Label | None:
+def label_of(given: Given, place: object_storage.ObjectStorage, memory: Memory) -> Label | None:
     """Return the store's label, or None for a new store. Each history has a copy, so the loss of one small file locks nobody out."""
     location = given.settings.store.location
     own = place.read(LABEL)
@@ -234,7 +234,7 @@ def _label(content: bytes | None, location: str) -> Label | None:
     return Label(value["environment"], value["id"], value["recipients"], str(value.get("wrapped")))
 
 
-def password(given: Given, place: object_storage.Place, label: Label, progress: Progress) -> str:
+def password(given: Given, place: object_storage.ObjectStorage, label: Label, progress: Progress) -> str:
     """Return the password from a person's key if one is given, else from the environment's secret store, else from the generated key."""
     store = given.settings.store
     kept = None if given.key else stores.value(given.secrets, secret_name(label.id), progress)
@@ -261,7 +261,7 @@ def secret_name(store_id: str) -> str:
     return f"backups-{store_id}"
 
 
-def check_room(place: object_storage.Place, size: int = 0) -> None:
+def check_room(place: object_storage.ObjectStorage, size: int = 0) -> None:
     """Raise if the store is full or refuses to be written."""
     place.check_room(size)
     place.write(".probe", b"\n")

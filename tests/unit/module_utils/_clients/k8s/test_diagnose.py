@@ -10,7 +10,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import diagnose, report
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import CREATE_CAUSES, IMAGE_CAUSES, MOUNT_CAUSES, Cause, Finding, first_match
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import verdict
 
@@ -20,7 +20,7 @@ SEEN = sorted((Path(__file__).parent / "diagnose").glob("*.yml"))
 @pytest.mark.parametrize("path", SEEN, ids=lambda path: str(path.stem))
 def test_what_was_seen_on_a_cluster(path: Path) -> None:
     case = yaml.safe_load(path.read_text())
-    scene = Scene(case["pods"], case["replica_sets"], case["events"])
+    scene = PodSnapshot(case["pods"], case["replica_sets"], case["events"])
     found = [f for live in case["objects"] for f in diagnose.findings(live, verdict(live), scene)]
     worst = report.most_telling([f for f in found if f.reason == case["expect"]["reason"]])
     assert worst is not None, [f.reason for f in found]
@@ -108,7 +108,7 @@ EXITED = {"terminated": {"exitCode": 1, "reason": "Error"}}
     ],
 )
 def test_how_long_a_cause_must_stand(live: dict[str, Any], events: list[dict[str, Any]], reason: str, grace: float | None) -> None:
-    found = pod_findings(live, Scene([live], [], events))
+    found = pod_findings(live, PodSnapshot([live], [], events))
     assert [(f.reason, f.grace) for f in found] == [(reason, grace)]
 
 
@@ -128,7 +128,7 @@ def test_credentials_that_a_node_could_not_read_are_not_called_wrong(pulls: int,
     missing = event("FailedToRetrieveImagePullSecret", "Unable to retrieve some image pull secrets (s)", count=unread, involvedObject={"uid": "1"})
     pulled = [event("Pulling", "Pulling image", count=pulls), event("Failed", "Failed to pull image: 401 Unauthorized", count=failed)]
     events = [*([missing] if unread else []), *pulled]
-    (found,) = pod_findings(live, Scene([live], [], events))
+    (found,) = pod_findings(live, PodSnapshot([live], [], events))
     assert found.reason == reason
     assert (found.grace is not None and found.grace > 15) is (reason == "PullSecretNotRead")
 
@@ -138,7 +138,7 @@ def test_restarts_of_the_node_are_no_crash_loop_and_hide_no_crash() -> None:
     for end, restarts, events in product(ends, range(6), ([], [event("Unhealthy", REFUSED)])):
         for state in (end, {"running": {}}, {"waiting": {"reason": "CrashLoopBackOff"}}, EXITED):
             live = pod(RUNNING | {"state": state, "lastState": end, "restartCount": restarts})
-            found = pod_findings(live, Scene([live], [], events))
+            found = pod_findings(live, PodSnapshot([live], [], events))
             if state == EXITED:
                 assert [each.reason for each in found] == ["CrashLoop"]
             else:
@@ -150,33 +150,33 @@ def test_only_an_exit_after_the_restart_of_the_node_is_a_crash_and_it_gets_time(
     for code, restarts, minute, state in product((1, 137, 143), range(3, 7), (4, 5, 6), ({"running": {}}, {"waiting": {"reason": "CrashLoopBackOff"}})):
         end = {"terminated": {"reason": "Error", "exitCode": code, "finishedAt": f"2026-01-01T10:0{minute}:00Z"}}
         live = pod(RUNNING | {"state": state, "lastState": end, "restartCount": restarts})
-        assert [each.grace for each in pod_findings(live, Scene([live], [], [restart]))] == [90] * (minute > 5)
-        assert [each.grace for each in pod_findings(live, Scene([live], [], []))] == [0]
+        assert [each.grace for each in pod_findings(live, PodSnapshot([live], [], [restart]))] == [90] * (minute > 5)
+        assert [each.grace for each in pod_findings(live, PodSnapshot([live], [], []))] == [0]
 
 
 def test_each_cause_gets_time_after_a_restart_of_the_node() -> None:
     restart = event("SandboxChanged", "Pod sandbox changed") | {"lastTimestamp": "2026-01-01T10:05:00Z"}
     for reason in ("RunContainerError", "CreateContainerConfigError", "CreateContainerError", "ErrImagePull"):
         live = pod(RUNNING | {"state": {"waiting": {"reason": reason}}})
-        assert [each.grace for each in pod_findings(live, Scene([live], [], [restart]))] == [90]
+        assert [each.grace for each in pod_findings(live, PodSnapshot([live], [], [restart]))] == [90]
 
 
 def test_a_failed_liveness_probe_is_named_however_the_program_ends() -> None:
     killed = event("Killing", "Container app failed liveness probe, will be restarted")
     for code in (0, 1, 137, 143):
         live = pod(RUNNING | {"lastState": {"terminated": {"exitCode": code}}, "restartCount": 3})
-        assert [(each.reason, each.grace) for each in pod_findings(live, Scene([live], [], [killed]))] == [("LivenessProbeFailed", 0)]
+        assert [(each.reason, each.grace) for each in pod_findings(live, PodSnapshot([live], [], [killed]))] == [("LivenessProbeFailed", 0)]
 
 
 def test_earlier_crashes_of_a_ready_container_end_no_wait() -> None:
     for restarts in range(1, 7):
         live = pod(RUNNING | {"ready": True, "lastState": EXITED, "restartCount": restarts})
-        assert [each.grace for each in pod_findings(live, Scene([live], [], []))] == [None]
+        assert [each.grace for each in pod_findings(live, PodSnapshot([live], [], []))] == [None]
 
 
 def test_a_pod_that_is_ready_has_nothing_to_say() -> None:
     live = pod(RUNNING | {"ready": True})
-    assert pod_findings(live, Scene([live], [], [event("Unhealthy", REFUSED)])) == []
+    assert pod_findings(live, PodSnapshot([live], [], [event("Unhealthy", REFUSED)])) == []
 
 
 def test_the_version_before_is_not_blamed() -> None:
@@ -189,7 +189,7 @@ def test_the_version_before_is_not_blamed() -> None:
 
     broken = pod({"name": "app", "state": {"waiting": {"reason": "ErrImagePull", "message": "not found"}}})
     broken["metadata"]["ownerReferences"] = [{"uid": "old"}]
-    scene = Scene([broken], [replica_set("old", "1"), replica_set("new", "2")], [])
+    scene = PodSnapshot([broken], [replica_set("old", "1"), replica_set("new", "2")], [])
     seen = deployment | {"status": {"observedGeneration": 2}}
     assert diagnose.findings(seen, verdict(seen), scene) == []
     broken["metadata"]["ownerReferences"] = [{"uid": "new"}]
@@ -213,18 +213,18 @@ def test_nodes_without_the_label_to_spread_over_are_told_from_full_ones() -> Non
     ]
     bare = pod(conditions=[UNSCHEDULABLE[0] | {"message": message}])
     live = bare | {"spec": bare["spec"] | {"topologySpreadConstraints": spread}}
-    step = pod_findings(live, Scene([live], [], []))[0].next_step
+    step = pod_findings(live, PodSnapshot([live], [], []))[0].next_step
     assert "label the nodes with topology.kubernetes.io/zone (" in step
     assert "release_settings: {zone_spread: preferred}" in step
     assert "ingress_topology_key" in step
     full = pod(conditions=UNSCHEDULABLE)
-    assert "requests" in pod_findings(full, Scene([full], [], []))[0].next_step
+    assert "requests" in pod_findings(full, PodSnapshot([full], [], []))[0].next_step
 
 
 def test_a_pod_says_that_it_waits_for_a_new_node() -> None:
     waiting = pod(conditions=UNSCHEDULABLE)
     waiting["metadata"]["ownerReferences"] = [{"uid": "r"}]
     live, failed = {"kind": "ReplicaSet", "metadata": {"uid": "r"}}, event("FailedScheduling", lastTimestamp="2026-12-24T10:00:09Z")
-    assert list(report.pod_states(live, Scene([waiting], events=[failed]))) == [("p", "waiting for a node")]
+    assert list(report.pod_states(live, PodSnapshot([waiting], events=[failed]))) == [("p", "waiting for a node")]
     announced = event("Nominated", lastTimestamp="2026-12-24T10:00:01Z")
-    assert list(report.pod_states(live, Scene([waiting], events=[announced, failed]))) == [("p", "waiting for a new node")]
+    assert list(report.pod_states(live, PodSnapshot([waiting], events=[announced, failed]))) == [("p", "waiting for a new node")]

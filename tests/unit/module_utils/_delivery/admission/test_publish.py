@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.e
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import say, stays
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
@@ -60,7 +60,7 @@ class Stage:
         return f"{self.fake.host}/{name}@{self.digests[name, number]}"
 
     def say(self, kind, name, number, **fields):
-        say.say([say.Wanted(kind, self.image(name, number), {"environment": "stage", **fields})], KEYS["stage"], lambda _: self.registry, self.now)
+        say.say([say.StatementSpec(kind, self.image(name, number), {"environment": "stage", **fields})], KEYS["stage"], lambda _: self.registry, self.now)
 
     def manifests(self, services):
         labels = {name: {"app.kubernetes.io/name": name, running.VERSION: f"v{number}"} for name, number in services.items()}
@@ -111,7 +111,7 @@ class Stage:
         """The answers of prod's gates, which only read the registry."""
         candidate = Candidate(name, name, self.digests[name, number], "prod", "stage", "v1.0.0", "mia", "", rollback)
         looked = [Environment("stage", Verified(()), wanted=wanted)]
-        facts = gather(candidate, [Place(self.registry, name)], looked, Trust.from_files(self.rules.keys), self.rules, lambda _: ()).facts
+        facts = gather(candidate, [ImageRepository(self.registry, name)], looked, Trust.from_files(self.rules.keys), self.rules, lambda _: ()).facts
         return {each.gate: each for each in evaluate(self.rules, candidate, facts, self.now)}
 
     def soak(self, name, number, **more):

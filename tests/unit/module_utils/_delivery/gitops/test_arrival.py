@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import Scene
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import SyncState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import VERSION, Running
@@ -47,7 +47,7 @@ class Stage(Repository):
         parts = {f"slipway-stage{suffix}": part for suffix in ("", "-parts", "-namespace", ".hello.first", ".hello")}
         pulled = Pulled(PULLER, parts, {"spec": {}, "status": {"artifact": {"revision": f"main@sha1:{self.fetched}", "lastUpdateTime": self.at}}})
         live = Running(0, [], {"hello": {"image": image(self.runs), "as_wanted": True}}, {"hello": {"reference": image(self.runs), "tag": f"v{self.runs}"}})
-        [one] = Scene(PULLER, self.clone / "stage", {"hello": image(recorded)} if recorded else {}, live, pulled if flux else None).arrivals(["hello"])
+        [one] = SyncState(PULLER, self.clone / "stage", {"hello": image(recorded)} if recorded else {}, live, pulled if flux else None).arrivals(["hello"])
         return f"{one.committed} {one.running} {one.verdict}: {one.reason}"
 
 

@@ -10,7 +10,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import say
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import Place, gather
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.lift import lift
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
@@ -37,7 +37,7 @@ class Prod:
         return Rejections.of({"environment": "prod", "policy": str(self.policy), **places})
 
     def say(self, kind, key, where="stage", /, **fields):
-        return say.say([say.Wanted(kind, f"{self.host}/{where}/shop@{self.digest}", fields)], key, lambda _: self.client, NOW)
+        return say.say([say.StatementSpec(kind, f"{self.host}/{where}/shop@{self.digest}", fields)], key, lambda _: self.client, NOW)
 
     def reject(self, by, environment="prod", where="stage"):
         return self.say("rejected", KEYS[by], where, reason="loses orders", environment=environment or None)
@@ -51,7 +51,9 @@ class Prod:
 
     def gate(self, *places):
         asked, candidate = self.asked, Candidate("shop", "prod/shop", self.digest, "prod", "stage", "v1.0.0", "mia", "")
-        found = gather(candidate, [Place(self.client, f"{each}/shop") for each in places or ("stage", "prod")], [], asked.trust, asked.rules, lambda _: ())
+        found = gather(
+            candidate, [ImageRepository(self.client, f"{each}/shop") for each in places or ("stage", "prod")], [], asked.trust, asked.rules, lambda _: ()
+        )
         return rejected.gate(asked.rules.rejected, candidate, found.facts, NOW)
 
 

@@ -84,7 +84,7 @@ class World:
         return self.fake.add_manifest(repository, index, *tags)
 
     def say(self, digest: str, kind: str, by: str = "ci", repository: str = "stage/hello", **fields: Any) -> say.Result:
-        wanted = say.Wanted(kind, f"{self.fake.host}/{repository}@{digest}", fields)
+        wanted = say.StatementSpec(kind, f"{self.fake.host}/{repository}@{digest}", fields)
         return say.say([wanted], self.keys[by], self.connect, self.now)
 
     def soaked(self, digest: str) -> None:
@@ -407,7 +407,7 @@ def test_what_is_said_twice_is_there_once(world: World) -> None:
 
 def test_an_image_that_was_built_before_gets_its_result_once(world: World) -> None:
     image = f"{world.fake.host}/stage/hello@{world.image('v1.4.0-rc.1')}"
-    wanted = [say.Wanted("tested", image, {"suite": "unit", "passed": True}, once=True)]
+    wanted = [say.StatementSpec("tested", image, {"suite": "unit", "passed": True}, once=True)]
     assert [say.say(wanted, world.keys[by], world.connect, world.now).changed for by in ("ada", "ci", "ci")] == [True, True, False]
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
-from ansible_collections.slipway.platform.plugins.module_utils._environment.run.results import Found, find, keep
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run.results import StoredResults, find, keep
 
 
 def test_what_differs_is_written_for_this_user_alone_and_check_mode_says_the_same(tmp_path: Path) -> None:
@@ -29,10 +29,10 @@ def test_what_differs_is_written_for_this_user_alone_and_check_mode_says_the_sam
 
 
 def test_what_was_kept_is_found_again(tmp_path: Path) -> None:
-    assert find(tmp_path / "missing") == Found({}, ())
+    assert find(tmp_path / "missing") == StoredResults({}, ())
     results = {"kind_result": {"a": 2}, "registry_result": {"host": "r.test"}}
     keep(tmp_path, results)
-    assert find(tmp_path) == Found(results, ())
+    assert find(tmp_path) == StoredResults(results, ())
 
 
 @pytest.mark.parametrize("content", [b"", b'{"kind_result": {"a"', b"\x00\xff", b"[]", b"{}", b"null", b"[" * 100_000])
@@ -45,7 +45,7 @@ def test_a_damaged_result_counts_as_absent_and_is_written_again(tmp_path: Path, 
     assert len(found.warnings) == 1
     assert str(damaged) in found.warnings[0]
     assert keep(tmp_path, {"kind_result": 2}).changed
-    assert find(tmp_path) == Found({"kind_result": 2, "registry_result": 1}, ())
+    assert find(tmp_path) == StoredResults({"kind_result": 2, "registry_result": 1}, ())
 
 
 def test_a_result_of_a_newer_release_stops_the_run(tmp_path: Path) -> None:

@@ -65,7 +65,7 @@ def publish(fake: FakeRegistry, folder: Path, key: str, tag: str) -> str:
     return str(layout.root.digest)
 
 
-def wanted(fake: FakeRegistry, folder: Path, **more: Any) -> services.Wanted:
+def wanted(fake: FakeRegistry, folder: Path, **more: Any) -> services.ImageSpec:
     one = request(fake, folder, **more)
     return services._inspect(one, one.services[0])
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.teardown import Seen, Teardown
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import listeners
-from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import GatewaySpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support import kube_api
 from support.actions import run
@@ -204,7 +204,7 @@ def test_each_host_gets_the_listener_that_its_requests_reach() -> None:
         host = chance.choice(hosts)
         parts = host.split(".")
         reached = next((name for name in (host, *("*." + ".".join(parts[cut:]) for cut in range(1, len(parts))), "") if name in names), None)
-        chosen, obstacles = listeners.choose(gateway_with(*found), Wanted("public", "gateways"), {"shop": {}}, [(host, "shop")])
+        chosen, obstacles = listeners.choose(gateway_with(*found), GatewaySpec("public", "gateways"), {"shop": {}}, [(host, "shop")])
         assert bool(obstacles) == (reached is None or not admits[reached]), (names, host)
         assert getattr(listeners.serving(chosen, host), "hostname", None) == reached
 

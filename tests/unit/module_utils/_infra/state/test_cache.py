@@ -9,7 +9,7 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.task import results, results_info
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, task
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from support.kube_api import running
 
 
@@ -20,7 +20,7 @@ class Machine:
         paths = {"slipway_project_dir": str(folder), "registry_auth_file": str(folder / "auth.json"), "registry_ca_file": ""}
         place = {"kubeconfig": api.kubeconfig(folder), "state_dir": self.state, "namespace": "kube-system", "services_namespace": "shop"}
         self.option = {"environment": "prod", "provider": "existing", "paths": paths, **place}
-        self.home = Home.of(self.option)
+        self.home = StateBackend.of(self.option)
 
     def read(self):
         return results_info({"directory": self.state / "results", "home": self.option}, False, print)
@@ -131,7 +131,7 @@ def test_a_kubeconfig_has_the_namespace_and_replaces_no_other_file(api, machines
     path = tmp_path / "kube/prod"
     assert (write(path, check=True), path.exists(), write(path), write(path)) == (True, False, True, False)
     assert (yaml.safe_load(path.read_text())["contexts"][0]["context"]["namespace"], path.stat().st_mode & 0o777) == ("shop", 0o600)
-    assert Home.of(machines[0].option | {"kubeconfig": path}).store().read() == []
+    assert StateBackend.of(machines[0].option | {"kubeconfig": path}).store().read() == []
     with pytest.raises(Conflict, match="name another file"):
         write(machines[1].home.kubeconfig)
     assert api.writes() == []

@@ -36,7 +36,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.docu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Answer, State, answer, guarded
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.items import BY_KEY
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.table import JUDGES, PROBES
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import Scene, Snapshot
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Snapshot
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import task
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import evidence, judge, run
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.cloudwatch import CloudWatch
@@ -99,7 +99,7 @@ class World:
             self._stand_ins()
             self.then(self)
             written, asked = len(self.api.writes()), len(self.servers.fake.requests)
-            scene = Scene(Snapshot(self.client), ("shop",), NOW, self._environment())
+            scene = AuditContext(Snapshot(self.client), ("shop",), NOW, self._environment())
             found = answer(BY_KEY[key], [list(guarded("cluster", lambda: JUDGES[key](scene)))], NOW)
             assert len(self.api.writes()) == written
             assert {method for method, _ in self.servers.fake.requests[asked:]} <= {"GET", "HEAD"}

@@ -11,11 +11,11 @@ from dataclasses import replace
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.placement import OWNER, Found, Wanted, place
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.placement import OWNER, ClusterResources, PlacementSpec, place
 from support import kube_api
 from support.actions import run
 
-WANTED = Wanted("observability", "amd64", ("metrics", "logs"), owner="dev/shop")
+WANTED = PlacementSpec("observability", "amd64", ("metrics", "logs"), owner="dev/shop")
 OURS = {PART_OF: ApplySet("observability", "observability").id}
 DEDICATED = {"key": "dedicated", "value": "tools", "effect": "NoSchedule"}
 
@@ -40,7 +40,7 @@ def claim(name, storage_class):
     return thing("PersistentVolumeClaim", f"data-{name}-0", {"storageClassName": storage_class})
 
 
-GOOD = Found(classes=[storage("fast"), storage("cheap", True)], nodes=[node()])
+GOOD = ClusterResources(classes=[storage("fast"), storage("cheap", True)], nodes=[node()])
 NAMESPACE = thing("Namespace", "observability")
 
 

@@ -13,7 +13,7 @@ from ansible.parsing.splitter import parse_kv
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, VERBS
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import Place
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import plays, words
 from support.tree import CHECKOUT
 
@@ -58,7 +58,7 @@ def test_a_hint_runs_the_playbook_with_exactly_its_variables():
         if argv[0] == "./slipway":
             verbs += 1
             playbook, given = plays.call(words.read(argv[1:], ["prod"]))
-            argv = Place(CHECKOUT, "ansible-playbook", Path("prod"), None).playbook(playbook, given)
+            argv = EnvironmentSession(CHECKOUT, "ansible-playbook", Path("prod"), None).playbook(playbook, given)
         assert (re.split("[./]", argv[1].removesuffix(".yml"))[-1], as_ansible_reads(argv)) == (play.playbook, variables)
     assert verbs > len(PLAYS) * 25 * 0.6
 

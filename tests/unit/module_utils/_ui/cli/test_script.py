@@ -123,7 +123,7 @@ def test_following_repeats_no_line_and_finds_new_pods(project):
 
 
 def test_names_stay_data_in_the_query_for_the_store():
-    query = store.query("ns", logs.Wanted("shop", pod='x") or *'), ["a"], 5)
+    query = store.query("ns", logs.LogFilter("shop", pod='x") or *'), ["a"], 5)
     assert r'"kubernetes.pod_name":in("x\") or *") !"kubernetes.container_id":in("a")' in query
 
 

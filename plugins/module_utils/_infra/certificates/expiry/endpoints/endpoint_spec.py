@@ -64,7 +64,7 @@ class Endpoint:
 
     @property
     def peer(self) -> str | None:
-        """The name or address that the certificate must match; None if verification is off (``Found.peer``)."""
+        """The name or address that the certificate must match; None if verification is off (``ObservedCertificate.peer``)."""
         return (self.server_name or self.host) if self.verify else None
 
 

@@ -22,19 +22,21 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.resolve import Resolve, Resolver, addresses
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.tls import LARGEST_CHAIN
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.wire import Steps
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 
 _OTHER_FILES = 128  # files that this process may have open besides connections
 
 
-def collect(parts: Sequence[Endpoint], request: Request, context: Context) -> Iterator[Found]:
+def collect(parts: Sequence[Endpoint], request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """The source ``endpoint`` of plan.py."""
     return probe_all(parts, Limits(request.connect_timeout, request.timeout), request.concurrency, context.clock)
 
 
-def probe_all(endpoints: Sequence[Endpoint], limits: Limits, concurrency: int, clock: Callable[[], float], resolve: Resolve = addresses) -> Iterator[Found]:
+def probe_all(
+    endpoints: Sequence[Endpoint], limits: Limits, concurrency: int, clock: Callable[[], float], resolve: Resolve = addresses
+) -> Iterator[ObservedCertificate]:
     """Yield a row for each address of each endpoint, as the probes end. ``concurrency``: maximum number of young probes (loop.py)."""
     resolver = Resolver(resolve, clock, limits.total)
     try:
@@ -62,7 +64,7 @@ class _Run:
         """Return whether there is anything left to do."""
         return bool(self._ready or self._loop or self._resolver)
 
-    def plan(self, endpoint: Endpoint) -> Iterator[Found]:
+    def plan(self, endpoint: Endpoint) -> Iterator[ObservedCertificate]:
         """Schedule the probe of an endpoint, or first the resolution of its name. A proxy resolves the name itself, so then resolve that of the proxy."""
         name = split(endpoint.proxy, "proxy")[0] if endpoint.proxy else endpoint.host
         if _is_address(name):
@@ -73,7 +75,7 @@ class _Run:
             self._unresolved.setdefault(name, []).append(endpoint)
             self._resolver.ask(name)
 
-    def turn(self) -> Iterator[Found]:
+    def turn(self) -> Iterator[ObservedCertificate]:
         """Wait for the next event, and start the steps that it allows."""
         while self._ready and self._loop.room():
             self._loop.start(self._probe(self._ready.popleft()))
@@ -89,7 +91,7 @@ class _Run:
                 else:
                     yield from self._add(endpoint, answer)
 
-    def _add(self, endpoint: Endpoint, resolved: tuple[str, ...]) -> Iterator[Found]:
+    def _add(self, endpoint: Endpoint, resolved: tuple[str, ...]) -> Iterator[ObservedCertificate]:
         """Schedule the probes of an endpoint. ``resolved``: the addresses of the name that ``plan`` requested."""
         via = Via(resolved, split(endpoint.proxy, "proxy")[1] or 0, endpoint.proxy_authorization) if endpoint.proxy else None
         for address in endpoint.addresses or ((endpoint.host,) if via else resolved):
@@ -108,7 +110,7 @@ class _Run:
         return target, seen
 
 
-def found(endpoint: Endpoint, address: str, seen: Seen) -> Iterator[Found]:
+def found(endpoint: Endpoint, address: str, seen: Seen) -> Iterator[ObservedCertificate]:
     """Yield the row for an address of an endpoint ("" if there is none), and one with the labels key_type and protocol for each further chain."""
     labels = {"host": endpoint.host, "port": str(endpoint.port), "address": address, "server_name": endpoint.server_name, "starttls": endpoint.starttls}
     defaults = {each: _default_certificate(endpoint.server_name or endpoint.host, seen, each) for each in seen.more}
@@ -117,7 +119,7 @@ def found(endpoint: Endpoint, address: str, seen: Seen) -> Iterator[Found]:
     more = [(Seen(each.certificates, protocol=each.protocol), {"key_type": each.key_type, "protocol": each.protocol}) for each in further]
     for each, own in ((first, {}), *more):
         chain, problems = _read(each)
-        yield Found(
+        yield ObservedCertificate(
             source="endpoint",
             name=endpoint.name,
             labels={key: value for key, value in (labels | own).items() if value},

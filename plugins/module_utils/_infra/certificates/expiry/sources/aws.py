@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import describe, each_summary
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import AwsPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 
@@ -27,14 +27,14 @@ _NEVER_ISSUED = {"PENDING_VALIDATION", "VALIDATION_TIMED_OUT", "FAILED"}
 _RENEWS = timedelta(days=60)  # ACM begins a renewal no earlier than this before the end
 
 
-def collect(parts: Sequence[AwsPart], request: Request, context: Context) -> Iterator[Found]:
+def collect(parts: Sequence[AwsPart], request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """Yield the certificates in AWS. If a service refuses access or does not answer, yield a row with the problem, and continue with the others."""
     for part in parts:
         # Use the timeouts of all sources, so that an unresponsive service does not delay the others.
         aws = Aws(Access(part.region, part.profile, part.endpoint_url, attempts=_ATTEMPTS, connect=request.connect_timeout, read=max(request.timeout, 1)))
         for service in part.services:
             region = "global" if service == "iam" else part.region
-            row = Found("aws", f"{service} {region}", {"service": service, "region": region}, thresholds=part.thresholds)
+            row = ObservedCertificate("aws", f"{service} {region}", {"service": service, "region": region}, thresholds=part.thresholds)
             try:
                 aws.client(service)  # fails if no request is possible at all
                 yield from _SERVICES[service](aws, row, context.now())
@@ -42,7 +42,7 @@ def collect(parts: Sequence[AwsPart], request: Request, context: Context) -> Ite
                 yield replace(row, problems=(inventory.problem(error, service),))
 
 
-def _acm(aws: Aws, row: Found, now: datetime) -> Iterator[Found]:
+def _acm(aws: Aws, row: ObservedCertificate, now: datetime) -> Iterator[ObservedCertificate]:
     for each in each_summary(aws):
         arn, status = each["CertificateArn"], each.get("Status", "")
         if status not in _NEVER_ISSUED:
@@ -84,13 +84,13 @@ def _acm_facts(each: Mapping[str, Any]) -> dict[str, Any]:
     return {ours: each[theirs] for theirs, ours in keys.items() if theirs in each}
 
 
-def _iam(aws: Aws, row: Found, _: datetime) -> Iterator[Found]:
+def _iam(aws: Aws, row: ObservedCertificate, _: datetime) -> Iterator[ObservedCertificate]:
     for each in aws.each("iam", "list_server_certificates", "ServerCertificateMetadataList", PaginationConfig={"PageSize": 1000}):
         name = each["ServerCertificateName"]
         yield _row(row, f"iam {each.get('Path', '/')}{name}", each["Arn"], _certificate(name, None, each.get("Expiration")))
 
 
-def _rds(aws: Aws, row: Found, _: datetime) -> Iterator[Found]:
+def _rds(aws: Aws, row: ObservedCertificate, _: datetime) -> Iterator[ObservedCertificate]:
     """Yield a row for each instance, with its certificate and the authority that signed it, which clients trust by name."""
     authorities: dict[str, Any] = {}
     try:
@@ -111,13 +111,13 @@ def _rds(aws: Aws, row: Found, _: datetime) -> Iterator[Found]:
 
 
 def _row(
-    row: Found,
+    row: ObservedCertificate,
     name: str,
     arn: str,
     certificate: Certificate | None,
     problems: Iterator[Problem] | Sequence[Problem] = (),
     facts: Mapping[str, Any] | None = None,
-) -> Found:
+) -> ObservedCertificate:
     return replace(row, name=name, labels={**row.labels, "arn": arn}, chain=(certificate,) if certificate else (), problems=tuple(problems), facts=facts or {})
 
 
@@ -136,4 +136,4 @@ def _key(algorithm: str) -> str:
     return f"{kind} {({'prime256v1': 'P-256', 'secp384r1': 'P-384', 'secp521r1': 'P-521'}).get(size, size)}" if size else "unknown"
 
 
-_SERVICES: Mapping[str, Callable[[Aws, Found, datetime], Iterator[Found]]] = {"acm": _acm, "iam": _iam, "rds": _rds}
+_SERVICES: Mapping[str, Callable[[Aws, ObservedCertificate, datetime], Iterator[ObservedCertificate]]] = {"acm": _acm, "iam": _iam, "rds": _rds}

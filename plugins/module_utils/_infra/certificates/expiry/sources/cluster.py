@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.cer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import run
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.endpoint_spec import Endpoint
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import ClusterPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, kind, kubeconfig, nodes, paths
@@ -40,12 +40,12 @@ _IN_CLUSTER = "kubernetes.default.svc"  # pods request the API server by this na
 _KUBELET, _API_SERVER, _ETCD, _ETCD_PEER = 10250, 6443, 2379, 2380
 
 
-def collect(parts: Sequence[ClusterPart], request: Request, context: Context) -> Iterator[Found]:
+def collect(parts: Sequence[ClusterPart], request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """Yield the certificates of the clusters. If a part can't be reached, yield a row with the problem, and continue."""
     for part in parts:
         if part.kind:
             yield from kind.found(part.kind, thresholds=part.thresholds)
-        row = Found("cluster", part.kubeconfig, {"path": part.kubeconfig}, thresholds=part.thresholds)
+        row = ObservedCertificate("cluster", part.kubeconfig, {"path": part.kubeconfig}, thresholds=part.thresholds)
         try:
             data = paths.content(paths.expanded(part.kubeconfig))
             server = kubeconfig.server(data, part.context)
@@ -59,7 +59,7 @@ def collect(parts: Sequence[ClusterPart], request: Request, context: Context) ->
 
 
 @dataclass(frozen=True)
-class _Place:
+class _TlsServer:
     """A TLS server of the cluster. ``optional``: it may not exist, so ignore a refused connection."""
 
     name: str
@@ -69,12 +69,12 @@ class _Place:
 
 
 class _Cluster:
-    def __init__(self, part: ClusterPart, request: Request, context: Context, server: kubeconfig.Server, row: Found) -> None:
+    def __init__(self, part: ClusterPart, request: Request, context: Context, server: kubeconfig.Server, row: ObservedCertificate) -> None:
         self._part, self._request, self._context, self._server = part, request, context, server
         self._row = replace(row, name=server.context, labels={"cluster": server.context})
         self._roots: tuple[Certificate, ...] = ()
 
-    def all(self, data: bytes) -> Iterator[Found]:
+    def all(self, data: bytes) -> Iterator[ObservedCertificate]:
         path = paths.expanded(self._part.kubeconfig)
         row = replace(self._row, name=f"{self._row.name} kubeconfig", labels={**self._row.labels, "path": str(path)})
         for each in kubeconfig.found(data, row, path.parent, self._part.context):
@@ -93,7 +93,7 @@ class _Cluster:
         for root in self._part.node_roots:
             yield from nodes.found(Path(root), self._roots, self._row)
 
-    def _endpoint(self) -> _Place | None:
+    def _endpoint(self) -> _TlsServer | None:
         """Return the API server at the address that kubectl uses; None without TLS."""
         server = self._server
         url, proxy = urlsplit(server.url), urlsplit(server.proxy)
@@ -102,9 +102,11 @@ class _Cluster:
         name = server.server_name or ("" if _is_address(url.hostname) else url.hostname)
         through = f"{proxy.hostname}:{proxy.port or 80}" if proxy.hostname else None
         verify = server.verified and self._request.verify
-        return _Place(f"API server {url.netloc.rpartition('@')[2]}", "api-server", Endpoint(url.hostname, url.port or 443, name, proxy=through, verify=verify))
+        return _TlsServer(
+            f"API server {url.netloc.rpartition('@')[2]}", "api-server", Endpoint(url.hostname, url.port or 443, name, proxy=through, verify=verify)
+        )
 
-    def _nodes(self, client: Client) -> list[_Place]:
+    def _nodes(self, client: Client) -> list[_TlsServer]:
         servers = self._api_servers(client)
         places = []
         for node in listing.each(client, _NODE):
@@ -114,12 +116,12 @@ class _Cluster:
                 continue
             port = _at(node, "status", "daemonEndpoints", "kubeletEndpoint", "Port") or _KUBELET
             # By default, a kubelet signs its certificate itself, and most clients do not verify it.
-            places.append(_Place(f"kubelet of {name}", "kubelet", _own(address, port)))
+            places.append(_TlsServer(f"kubelet of {name}", "kubelet", _own(address, port)))
             if address in servers or any(label in labels for label in _CONTROL_PLANE):
                 own = _own(address, servers.get(address, _API_SERVER), _IN_CLUSTER, self._request.verify)
-                places.append(_Place(f"API server of {name}", "api-server", own, optional=address not in servers))
-                places.append(_Place(f"etcd of {name}", "etcd", _own(address, _ETCD), optional=True))
-                places.append(_Place(f"etcd peer of {name}", "etcd-peer", _own(address, _ETCD_PEER), optional=True))
+                places.append(_TlsServer(f"API server of {name}", "api-server", own, optional=address not in servers))
+                places.append(_TlsServer(f"etcd of {name}", "etcd", _own(address, _ETCD), optional=True))
+                places.append(_TlsServer(f"etcd peer of {name}", "etcd-peer", _own(address, _ETCD_PEER), optional=True))
         return places
 
     def _api_servers(self, client: Client) -> dict[str, int]:
@@ -130,7 +132,7 @@ class _Cluster:
             found |= {address: port for endpoint in item.get("endpoints") or [] for address in endpoint.get("addresses") or []}
         return found
 
-    def _authorities(self, client: Client) -> Iterator[Found]:
+    def _authorities(self, client: Client) -> Iterator[ObservedCertificate]:
         """Yield the authorities that API servers publish for their extensions. Some clusters hide this object."""
         published = client.get(_CONFIG_MAP, "kube-system", "extension-apiserver-authentication") or {}
         for key, name in _AUTHORITIES.items():
@@ -139,7 +141,7 @@ class _Cluster:
                 row = replace(self._row, name=f"{self._row.name} {name}", labels={**self._row.labels, "kind": "authority", "key": key})
                 yield from content.rows(content.parse(value.encode()), row)
 
-    def _shown(self, places: Sequence[_Place]) -> Iterator[Found]:
+    def _shown(self, places: Sequence[_TlsServer]) -> Iterator[ObservedCertificate]:
         by_endpoint = {_key(place.endpoint): place for place in places}
         for each in run.collect([place.endpoint for place in places], self._request, self._context):
             place = by_endpoint[each.labels["host"], each.labels["port"], each.labels.get("server_name", "")]
@@ -150,7 +152,7 @@ class _Cluster:
             row = self._row
             yield replace(each, source=row.source, name=f"{row.name} {place.name}", labels=labels, roots=roots, thresholds=row.thresholds)
 
-    def _failed(self, what: str, problem: Problem) -> Found:
+    def _failed(self, what: str, problem: Problem) -> ObservedCertificate:
         return replace(self._row, name=f"{self._row.name} {what}", labels={**self._row.labels, "kind": what}, problems=(problem,))
 
 

@@ -14,7 +14,7 @@ from datetime import datetime
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import jks, keys, pkcs12
 
 # Returns all passwords that may be right. Called only if a store needs one. Raises InvalidInput if they can't be read.
@@ -114,7 +114,7 @@ def meant(content: Content, name: str) -> bool:
     return bool(content.chains or content.lists) or (not content.foreign and (bool(content.kind) or name.lower().endswith(_SUFFIXES)))
 
 
-def rows(content: Content, found: Found) -> Iterator[Found]:
+def rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
     """Yield a row for each chain and revocation list, and one for the problems of the whole store. ``found``: a row to take the names from."""
     listed = [chain for chain in content.chains if all(map(is_authority, chain.certificates))]
     lasting = max(map(_ends, listed)) if len(listed) > 1 else None
@@ -123,7 +123,7 @@ def rows(content: Content, found: Found) -> Iterator[Found]:
         labels = {**found.labels, "alias": chain.alias} if chain.alias else found.labels
         fact, of_key = keys.compared(chain.key, chain.certificates[0], chain.key_place) if chain.key else ("", ())
         # dataclasses.replace takes four times as long, and there are thousands of rows.
-        yield Found(
+        yield ObservedCertificate(
             found.source,
             found.name + suffix,
             labels,

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, keys, kubeconfig, kubelet, paths
@@ -36,7 +36,7 @@ class _Named:
         return [*self.own, *sorted(self.patterns, key=lambda part: -len(part.path))]
 
 
-def collect(parts: Sequence[FilePart], request: Request, context: Context) -> Iterator[Found]:  # noqa: ARG001  as every source
+def collect(parts: Sequence[FilePart], request: Request, context: Context) -> Iterator[ObservedCertificate]:  # noqa: ARG001  as every source
     """Yield the certificates of the files that ``parts`` name. Each file is opened once, even if several parts name it."""
     named: dict[Path, _Named] = {}
     for part in parts:
@@ -64,7 +64,7 @@ def _key_file(path: Path, named: _Named, others: Mapping[Path, _Named]) -> KeyFi
     return (path.parent / name, False) if name else None
 
 
-def _look(path: Path, row: Found, passwords: content.Passwords, chosen: bool, key: KeyFile | None) -> Iterator[Found]:
+def _look(path: Path, row: ObservedCertificate, passwords: content.Passwords, chosen: bool, key: KeyFile | None) -> Iterator[ObservedCertificate]:
     some = False
     for each in of_file(path, row, passwords, chosen, key):
         some = True
@@ -73,7 +73,9 @@ def _look(path: Path, row: Found, passwords: content.Passwords, chosen: bool, ke
         yield replace(row, problems=(Problem("no_certificate", "it is a kubeconfig without certificates"),))
 
 
-def of_file(path: Path, row: Found, passwords: content.Passwords = content.none, chosen: bool = True, key: KeyFile | None = None) -> Iterator[Found]:
+def of_file(
+    path: Path, row: ObservedCertificate, passwords: content.Passwords = content.none, chosen: bool = True, key: KeyFile | None = None
+) -> Iterator[ObservedCertificate]:
     """Yield the rows of a file. ``row``: their common values. ``chosen``: the user named this file, so it is a problem if it has no certificate."""
     try:
         data = paths.content(path)
@@ -98,7 +100,7 @@ def _with_key(found: content.Content, path: Path, given: bool, passwords: conten
         return replace(found, remarks=(*found.remarks, Problem(error.code, f"its key should be in {path}: {error}"))) if given else found
 
 
-def _gather(part: FilePart, named: dict[Path, _Named]) -> Iterator[Found]:
+def _gather(part: FilePart, named: dict[Path, _Named]) -> Iterator[ObservedCertificate]:
     """Add the files of a part to ``named``. Yield a row for each problem."""
     path = paths.expanded(part.path)
     if not paths.is_pattern(part.path) or paths.is_file(path):  # a name may have brackets
@@ -119,8 +121,8 @@ def _name(path: Path, named: dict[Path, _Named]) -> _Named:
     return named.setdefault(path.absolute(), _Named(path))
 
 
-def _row(path: Path | str, part: FilePart) -> Found:
-    return Found("file", str(path), {"path": str(path)}, thresholds=part.thresholds)
+def _row(path: Path | str, part: FilePart) -> ObservedCertificate:
+    return ObservedCertificate("file", str(path), {"path": str(path)}, thresholds=part.thresholds)
 
 
 class _Passwords:

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman as _podman
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem, Threshold, Thresholds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem, Threshold, Thresholds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import kubelet
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.certificates import KUBELET_CLIENT, Held, each_node
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
@@ -25,20 +25,22 @@ def engine() -> Engine:
     return Engine(command.find("podman", "podman"), _podman.environment(build_cache.cache_dir()))
 
 
-def found(cluster: str, podman: Engine | None = None, thresholds: Thresholds | None = None) -> Iterator[Found]:
+def found(cluster: str, podman: Engine | None = None, thresholds: Thresholds | None = None) -> Iterator[ObservedCertificate]:
     """Yield a row for each certificate on each node, such as ``kube-apiserver on slipway-local-control-plane``, or a row with the problem of a node."""
     try:
         nodes = list(each_node(podman or engine(), cluster))
     except SlipwayError as error:
         code = "missing" if isinstance(error, NotFound) else "unsupported" if isinstance(error, Missing) else "unavailable"
-        yield Found("cluster", f"nodes of {cluster}", {"kind": "node", "cluster": cluster}, problems=(Problem(code, error.message),), thresholds=thresholds)
+        yield ObservedCertificate(
+            "cluster", f"nodes of {cluster}", {"kind": "node", "cluster": cluster}, problems=(Problem(code, error.message),), thresholds=thresholds
+        )
         return
     for name, look in nodes:
         labels = {"kind": "node", "cluster": cluster, "node": name}
         try:
             held = look()
         except SlipwayError as error:
-            yield Found("cluster", f"all on {name}", labels, problems=(Problem("unavailable", error.message),), thresholds=thresholds)
+            yield ObservedCertificate("cluster", f"all on {name}", labels, problems=(Problem("unavailable", error.message),), thresholds=thresholds)
             continue
         of_kubelet = {path.removeprefix(f"{kubelet.PKI}/") for path in held}
         for path, each in held.items():
@@ -46,7 +48,7 @@ def found(cluster: str, podman: Engine | None = None, thresholds: Thresholds | N
                 yield _row(each, name, labels, thresholds)
 
 
-def _row(held: Held, node: str, labels: dict[str, str], thresholds: Thresholds | None) -> Found:
+def _row(held: Held, node: str, labels: dict[str, str], thresholds: Thresholds | None) -> ObservedCertificate:
     problems = () if held.chain else (Problem("damaged", f"/{held.path} on {node} has no readable certificate"),)
     own = _ROTATED if held.path == KUBELET_CLIENT else None
-    return Found("cluster", f"{held.name} on {node}", {**labels, "path": f"/{held.path}"}, held.chain, problems, thresholds=thresholds or own)
+    return ObservedCertificate("cluster", f"{held.name} on {node}", {**labels, "path": f"/{held.path}"}, held.chain, problems, thresholds=thresholds or own)

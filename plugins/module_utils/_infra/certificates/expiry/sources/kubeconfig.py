@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, Unreadable
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, paths
 
 _LISTS = re.compile(rb"""^["']?(?:clusters|users)["']?\s*:""", re.MULTILINE)
@@ -93,7 +93,7 @@ def server(data: bytes, context: str = "") -> Server | None:
     )
 
 
-def found(data: bytes, row: Found, folder: Path, context: str | None = None) -> Iterator[Found]:
+def found(data: bytes, row: ObservedCertificate, folder: Path, context: str | None = None) -> Iterator[ObservedCertificate]:
     """Yield the rows of a kubeconfig. ``row``: that of the file, without certificates. ``folder``: the base of relative paths."""
     try:
         named = references(data, context)
@@ -104,7 +104,7 @@ def found(data: bytes, row: Found, folder: Path, context: str | None = None) -> 
         yield from _of(each, replace(row, name=f"{row.name} {each.kind} {each.name}", labels={**row.labels, "kind": each.kind, "key": each.name}), folder)
 
 
-def _of(reference: Reference, row: Found, folder: Path) -> Iterator[Found]:
+def _of(reference: Reference, row: ObservedCertificate, folder: Path) -> Iterator[ObservedCertificate]:
     try:
         parsed = content.parse(_data(reference, folder))
     except ValueError:  # also raised for non-ASCII characters

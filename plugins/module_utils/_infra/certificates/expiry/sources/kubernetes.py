@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KubernetesPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import bundles, content, keys
@@ -42,21 +42,21 @@ _PUBLISHED = {"kube-root-ca.crt", "openshift-service-ca.crt", "istio-ca-root-cer
 _MOST_PASSWORDS = 4
 _OF_PASSWORDS = ("password_needed", "wrong_password")
 
-Read = Callable[[Object], Iterator[Found]]
+Read = Callable[[Object], Iterator[ObservedCertificate]]
 
 
 class _StopError(Exception):
     """The rest of this cluster can't be read."""
 
 
-def collect(parts: Sequence[KubernetesPart], request: Request, context: Context) -> Iterator[Found]:
+def collect(parts: Sequence[KubernetesPart], request: Request, context: Context) -> Iterator[ObservedCertificate]:
     """Yield the certificates of the clusters. If a part can't be read, yield a row with the problem, and continue.
 
     If several parts are for the same cluster, the most specific come first, so that their thresholds apply.
     """
     for part in sorted(parts, key=lambda part: (not part.namespaces, not part.label_selector, part.thresholds is None)):
         where = {"cluster": part.context or part.kubeconfig} if len(parts) > 1 else {}
-        row = Found("kubernetes", "", where, thresholds=part.thresholds)
+        row = ObservedCertificate("kubernetes", "", where, thresholds=part.thresholds)
         try:
             client = Client(connect(Path(part.kubeconfig), 1, part.context), clock=context.clock, sleep=context.sleep)
         except SlipwayError as error:
@@ -67,13 +67,13 @@ def collect(parts: Sequence[KubernetesPart], request: Request, context: Context)
 
 
 class _Look:
-    def __init__(self, part: KubernetesPart, client: Client, row: Found) -> None:
+    def __init__(self, part: KubernetesPart, client: Client, row: ObservedCertificate) -> None:
         self._part, self._client, self._row = part, client, row
         self._answered = False
         self._published: set[int] = set()
         self._all: list[str] | None = None
 
-    def all(self) -> Iterator[Found]:
+    def all(self) -> Iterator[ObservedCertificate]:
         part = self._part
         try:
             namespaces: list[str] | None = None
@@ -89,7 +89,7 @@ class _Look:
         except _StopError:
             return
 
-    def _given(self) -> Generator[Found, None, list[str]]:
+    def _given(self) -> Generator[ObservedCertificate, None, list[str]]:
         """Return the requested namespaces that exist. Lists of a missing one are empty, so a typing error would look like a good result."""
         there = []
         for name in self._part.namespaces:
@@ -105,7 +105,7 @@ class _Look:
                 self._stop_if_hopeless(error)
         return there
 
-    def _everywhere(self, kind: Kind, read: Read) -> Iterator[Found]:
+    def _everywhere(self, kind: Kind, read: Read) -> Iterator[ObservedCertificate]:
         """List the objects of all namespaces at once. If that is forbidden, list those of each namespace."""
         try:
             yield from self._objects(kind, None, read, self._part.page_size)
@@ -123,11 +123,11 @@ class _Look:
             yield self._failed(f"{kind.kind}s", {"kind": kind.kind}, inventory.problem(error, kind.plural))
             self._stop_if_hopeless(error)
 
-    def _in(self, namespaces: Sequence[str], kind: Kind, read: Read) -> Iterator[Found]:
+    def _in(self, namespaces: Sequence[str], kind: Kind, read: Read) -> Iterator[ObservedCertificate]:
         for namespace in namespaces:
             yield from self._list(kind, namespace, read, self._part.page_size)
 
-    def _list(self, kind: Kind, namespace: str | None, read: Read, limit: int) -> Iterator[Found]:
+    def _list(self, kind: Kind, namespace: str | None, read: Read, limit: int) -> Iterator[ObservedCertificate]:
         try:
             yield from self._objects(kind, namespace, read, limit)
         except SlipwayError as error:
@@ -135,7 +135,7 @@ class _Look:
             yield self._failed(f"{kind.kind}s{f' of namespace {namespace}' if namespace else ''}", labels, inventory.problem(error, kind.plural))
             self._stop_if_hopeless(error)
 
-    def _objects(self, kind: Kind, namespace: str | None, read: Read, limit: int) -> Iterator[Found]:
+    def _objects(self, kind: Kind, namespace: str | None, read: Read, limit: int) -> Iterator[ObservedCertificate]:
         labels = self._part.label_selector if kind.namespaced else ""
         for item in listing.each(self._client, kind, namespace, labels=labels, fields=_FIELDS.get(kind.kind, ""), limit=limit):
             self._has_answered()
@@ -159,12 +159,12 @@ class _Look:
         if (isinstance(error, Unreachable) and not self._answered) or error.facts.get("status") == 401:
             raise _StopError
 
-    def _failed(self, name: str, labels: Mapping[str, str], problem: Problem) -> Found:
+    def _failed(self, name: str, labels: Mapping[str, str], problem: Problem) -> ObservedCertificate:
         return replace(self._row, name=name, labels={**self._row.labels, **labels}, problems=(problem,))
 
     # -- contents of objects
 
-    def _secret(self, secret: Object) -> Iterator[Found]:
+    def _secret(self, secret: Object) -> Iterator[ObservedCertificate]:
         values: Mapping[str, str] = {key: value or "" for key, value in (secret.get("data") or {}).items()}
         known = ("tls.crt", "ca.crt") if secret.get("type") == _TLS else ()
         passwords = partial(_passwords, values)
@@ -180,7 +180,7 @@ class _Look:
                     yield found
                 served = served or (key == "tls.crt" and bool(found.chain))
 
-    def _config_map(self, config_map: Object) -> Iterator[Found]:
+    def _config_map(self, config_map: Object) -> Iterator[ObservedCertificate]:
         texts, binaries = config_map.get("data") or {}, config_map.get("binaryData") or {}
         for key in (*texts, *binaries):
             if self._matches(key):
@@ -192,7 +192,7 @@ class _Look:
                     self._published.add(known)
                 yield from self._value("ConfigMap", config_map, key, data, content.none, False)
 
-    def _bundles(self, kind: Kind, item: Object) -> Iterator[Found]:
+    def _bundles(self, kind: Kind, item: Object) -> Iterator[ObservedCertificate]:
         name = item["metadata"]["name"]
         for key, value in bundles.of(kind, item):
             data = _decoded(value)
@@ -209,7 +209,7 @@ class _Look:
         passwords: content.Passwords,
         chosen: bool,
         private: tuple[str, content.Content] | None = None,
-    ) -> Iterator[Found]:
+    ) -> Iterator[ObservedCertificate]:
         """Yield the rows of a value. ``private``: the name and content of the value with its private key."""
         if data is not None and not data.strip() and not chosen:
             return  # empty keys are common, and not a problem
@@ -221,14 +221,14 @@ class _Look:
             labels = {"kind": kind, "namespace": metadata["namespace"], "object": metadata["name"], "key": key}
             yield from content.rows(found, self._named(f"{kind} {metadata['namespace']}/{metadata['name']} {key}", labels))
 
-    def _of_object(self, kind: Kind, item: Object) -> Found:
+    def _of_object(self, kind: Kind, item: Object) -> ObservedCertificate:
         metadata = item["metadata"]
         scope = {"namespace": metadata["namespace"]} if kind.namespaced else {}
         name = "/".join([*scope.values(), metadata["name"]])
         return self._named(f"{kind.kind} {name}", {"kind": kind.kind, **scope, "object": metadata["name"]})
 
-    def _named(self, name: str, labels: Mapping[str, str]) -> Found:
-        return Found("kubernetes", name, {**self._row.labels, **labels}, thresholds=self._row.thresholds)
+    def _named(self, name: str, labels: Mapping[str, str]) -> ObservedCertificate:
+        return ObservedCertificate("kubernetes", name, {**self._row.labels, **labels}, thresholds=self._row.thresholds)
 
     def _matches(self, key: str) -> bool:
         names = {key.lower(), re.sub(r"\.crl\Z", ".crt", key.lower())}  # a revocation list counts with the certificate of its authority

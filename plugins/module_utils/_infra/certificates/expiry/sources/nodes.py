@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, files, kubelet, paths
 
 _PKI = "etc/kubernetes/pki"
@@ -17,7 +17,7 @@ _AUTHORITY = f"{_PKI}/ca.crt"
 _PATTERNS = (f"{_PKI}/*.crt", f"{_PKI}/etcd/*.crt", "etc/kubernetes/*.conf", f"{kubelet.PKI}/*.crt", f"{kubelet.PKI}/*-current.pem")
 
 
-def found(root: Path, authorities: tuple[Certificate, ...], row: Found) -> Iterator[Found]:
+def found(root: Path, authorities: tuple[Certificate, ...], row: ObservedCertificate) -> Iterator[ObservedCertificate]:
     """Yield the rows of a node. ``authorities``: those of the cluster. This machine's own root is skipped if it is not a node of the cluster."""
     own = str(root) == "/"
     if not paths.is_there(root / _AUTHORITY):
@@ -45,7 +45,7 @@ def _repeats(path: Path) -> bool:
     return path.name == "kubelet.conf" and "client-certificate-data" not in kubelet.text(path)
 
 
-def _file(root: Path, path: Path, row: Found) -> Iterator[Found]:
+def _file(root: Path, path: Path, row: ObservedCertificate) -> Iterator[ObservedCertificate]:
     row = replace(row, name=f"{row.name} {path}", labels={**row.labels, "path": str(path), "kind": "node"})
     # Skip the cluster's authority, which every kubeconfig repeats.
     return (each for each in files.of_file(_within(root, path), row) if each.labels["kind"] != "cluster")
@@ -68,5 +68,5 @@ def _certificates(path: Path) -> tuple[Certificate, ...]:
     return tuple(certificate for chain in chains for certificate in chain.certificates)
 
 
-def _other(root: Path, row: Found, text: str) -> Found:
+def _other(root: Path, row: ObservedCertificate, text: str) -> ObservedCertificate:
     return replace(row, name=f"{row.name} node files {root}", labels={**row.labels, "path": str(root), "kind": "node"}, problems=(Problem("missing", text),))

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OwnPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import files, paths
@@ -19,12 +19,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 _CALLED = {"ca": "certificate authority", "ca-next": "next certificate authority", "ca-previous": "previous certificate authority"}
 
 
-def collect(parts: Sequence[OwnPart], request: Request, context: Context) -> Iterator[Found]:  # noqa: ARG001  as every source
+def collect(parts: Sequence[OwnPart], request: Request, context: Context) -> Iterator[ObservedCertificate]:  # noqa: ARG001  as every source
     """Yield the certificates in the folders of environments (``.slipway/<environment>``), each named after its owner."""
     for part in parts:
         folder = paths.expanded(part.path)
         environment = folder.absolute().name
-        row = Found("own", environment, {"path": str(folder), "environment": environment}, thresholds=part.thresholds)
+        row = ObservedCertificate("own", environment, {"path": str(folder), "environment": environment}, thresholds=part.thresholds)
         made = 0
         for each in _inside(folder, row):
             made += 1
@@ -34,7 +34,7 @@ def collect(parts: Sequence[OwnPart], request: Request, context: Context) -> Ite
             yield replace(row, problems=(Problem("missing", f"{text}; create this environment first, or correct the path"),))
 
 
-def _inside(folder: Path, row: Found) -> Iterator[Found]:
+def _inside(folder: Path, row: ObservedCertificate) -> Iterator[ObservedCertificate]:
     for each in paths.matching(f"{folder}/tls/*.crt"):
         if isinstance(each, OSError):
             yield replace(row, problems=(Problem("unreadable", f"its folder tls can't be read: {each.strerror}"),))
@@ -44,7 +44,7 @@ def _inside(folder: Path, row: Found) -> Iterator[Found]:
         yield from _file(folder / "kubeconfig", "kubeconfig", row)
 
 
-def _file(path: Path, kind: str, row: Found) -> Iterator[Found]:
+def _file(path: Path, kind: str, row: ObservedCertificate) -> Iterator[ObservedCertificate]:
     row = replace(row, name=f"{row.name} {_CALLED.get(kind, kind)}", labels={**row.labels, "path": str(path), "kind": kind})
     if path.is_symlink():  # Slipway creates no links, and a link could point to a key
         yield replace(row, problems=(Problem("unreadable", "it is a link, which Slipway never creates here; replace it with the file itself"),))

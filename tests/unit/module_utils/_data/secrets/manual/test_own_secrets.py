@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores, task, value
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import FromFile
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
 from support import kube_api
 from support.aws_core import account
 from support.kube_api import KubeApi
@@ -76,7 +76,7 @@ def imports(where: dict[str, Any], text: str, service: str = "") -> task.Set:
 
 def deliver(client: Client, folder: Path) -> str:
     """Do what the role does, and return the version of the copy."""
-    wanted = Wanted(NAME, generate={"value": FromFile(folder / "waiting" / NAME)})
+    wanted = SecretSpec(NAME, generate={"value": FromFile(folder / "waiting" / NAME)})
     return ensure.ensure(ensure.Request((wanted,), (Delivery(NAME, "default", "shop-jwt-secret"),), "services"), client, False).deliveries[0]["version"]
 
 

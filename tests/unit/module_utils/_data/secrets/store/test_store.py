@@ -17,11 +17,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import KNOWN_LATER, Request, ensure
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import delivery as delivery_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import wanted as wanted_of
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, Stored, Wanted, from_object, to_object
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec, Stored, from_object, to_object
 from support import kube_api
 
 CANARY = "canary-Zx81Qq77Lm44Ab99canary-xx"
-SECRET = Wanted("hello-db", {"host": "db"}, {"password": Generator()}, {"uri": "x://${password}@${host}"}, "servicebinding.io/postgresql", {"team": "a"})
+SECRET = SecretSpec("hello-db", {"host": "db"}, {"password": Generator()}, {"uri": "x://${password}@${host}"}, "servicebinding.io/postgresql", {"team": "a"})
 COPY = Delivery("hello-db", "hello", "hello-db", service="hello", resource="db")
 
 
@@ -77,7 +77,7 @@ def test_a_second_time_nothing_changes() -> None:
         pytest.param(changed(annotations={}), SECRET, ["updated", "unchanged"], id="the version was taken off"),
     ],
 )
-def test_only_what_differs_is_written(state: store.State, secret: Wanted, expected: list[str]) -> None:
+def test_only_what_differs_is_written(state: store.State, secret: SecretSpec, expected: list[str]) -> None:
     assert [action for action, _ in actions(store.plan([secret], [COPY], "services", state))] == expected
 
 
@@ -101,7 +101,7 @@ def test_what_the_store_does_not_have_cannot_be_delivered() -> None:
 
 
 @pytest.mark.parametrize(("secrets", "copies"), [([SECRET, SECRET], []), ([SECRET], [COPY, replace(COPY, name="other")])])
-def test_a_name_given_twice_is_refused(secrets: list[Wanted], copies: list[Delivery]) -> None:
+def test_a_name_given_twice_is_refused(secrets: list[SecretSpec], copies: list[Delivery]) -> None:
     with pytest.raises(InvalidInput, match="twice"):
         store.plan(secrets, copies, "services", store.State())
 

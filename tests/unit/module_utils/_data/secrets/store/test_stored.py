@@ -14,11 +14,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import Generator
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import Request, Result, ensure
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
 from support import kube_api, stored
 from support.kube_api import KubeApi
 
-SECRET = Wanted("hello-db", {"host": "db"}, {"password": Generator()}, {"uri": "x://${password}@${host}"}, "servicebinding.io/postgresql", {"team": "a"})
+SECRET = SecretSpec("hello-db", {"host": "db"}, {"password": Generator()}, {"uri": "x://${password}@${host}"}, "servicebinding.io/postgresql", {"team": "a"})
 PLACES = pytest.mark.parametrize(("namespace", "place"), [("x", ""), ("stage", "slipway-secrets-stage")], ids=["the only environment", "one of several"])
 
 
@@ -34,7 +34,7 @@ def client(api: KubeApi, tmp_path: Path) -> Client:
     return Client(connect(api.kubeconfig(tmp_path)))
 
 
-def run(client: Client, namespace: str, place: str, *secrets: Wanted) -> Result:
+def run(client: Client, namespace: str, place: str, *secrets: SecretSpec) -> Result:
     deliveries = tuple(Delivery(secret.name, namespace, secret.name, service="hello", resource="db") for secret in secrets)
     more = {"store": place} if place else {}
     return ensure(Request(secrets, deliveries, "services", **more), client, False)
@@ -62,5 +62,5 @@ def test_what_a_newer_release_wrote_is_left_alone(api: KubeApi, client: Client) 
 
 def test_the_entry_that_the_store_keeps_for_itself_is_not_given_away(api: KubeApi, client: Client) -> None:
     with pytest.raises(InvalidInput, match=r"the secret mine has an entry \.salt.*rename the entry"):
-        run(client, "x", "", SECRET, Wanted("mine", {".salt": "of the sea"}))
+        run(client, "x", "", SECRET, SecretSpec("mine", {".salt": "of the sea"}))
     assert api.writes() == []

@@ -19,12 +19,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.part
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import pullers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import adoption
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import Place
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import Carried, carry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from support.score import DIGEST, GATEWAY, images, render, write
 
-PLACE = Place(metrics_url="http://metrics:8428", metrics_namespace="observability", gateway_address="gateway.ingress.svc:8443", gateway_measured=True)
+PLACE = FlaggerSettings(metrics_url="http://metrics:8428", metrics_namespace="observability", gateway_address="gateway.ingress.svc:8443", gateway_measured=True)
 WEB = {"web": {"port": 80, "targetPort": 8080}}
 ROOT = {"host": "shop.example.com", "path": "/", "port": "web"}
 
@@ -34,7 +34,9 @@ def score(folder: Path, name: str, slipway: dict[str, Any], ports: dict[str, Any
     return write(folder / name, json.dumps({"apiVersion": "score.dev/v1b1", **own}))
 
 
-def carried(folder: Path, *routes: dict[str, Any], ports: Any = WEB, calls: str = "", other: str = "till", place: Place = PLACE, **slipway: Any) -> Any:
+def carried(
+    folder: Path, *routes: dict[str, Any], ports: Any = WEB, calls: str = "", other: str = "till", place: FlaggerSettings = PLACE, **slipway: Any
+) -> Any:
     """Return the manifests of shop and of another service, before and under Flagger."""
     resources = {f"r{number}": {"type": "route", "params": each} for number, each in enumerate(routes or [ROOT])}
     items = [
@@ -74,7 +76,7 @@ def test_a_canary_keeps_its_steps_and_objectives(tmp_path: Path) -> None:
         ({"rollout": {"strategy": "canary", "requests": 50}}, "rollout.requests"),
         ({"rollout": {"strategy": "canary", "warmUpSeconds": 5}}, "rollout.warmUpSeconds"),
         ({"processes": {"worker": {"args": ["work"]}}}, "hold back worker"),
-        ({"place": Place()}, "no Prometheus"),
+        ({"place": FlaggerSettings()}, "no Prometheus"),
         ({"place": replace(PLACE, gateway_measured=False)}, "no metrics"),
         ({"place": replace(PLACE, gateway_cookies=False)}, "rollout.sticky"),
         ({"place": replace(PLACE, metrics_login=True)}, "flagger-metrics"),
@@ -201,7 +203,7 @@ def test_users_of_a_guarded_service_still_pass_its_login(tmp_path: Path) -> None
 
 def test_no_service_leaves_flagger_without_the_cluster() -> None:
     with pytest.raises(Unreachable, match="nothing was written, because shop would fail"):
-        adoption.before_commit(Place(), "hello", [], {"stage/shop/canary.yaml": False}, False, print)
+        adoption.before_commit(FlaggerSettings(), "hello", [], {"stage/shop/canary.yaml": False}, False, print)
 
 
 @pytest.mark.parametrize(

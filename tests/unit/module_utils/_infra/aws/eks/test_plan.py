@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import plan, state
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import Offered, Support, minor, one_up
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import causes, not_propagated
 
@@ -28,7 +28,7 @@ CLUSTER: dict[str, Any] = {
 
 
 def update(**settings: Any) -> plan.Plan:
-    return plan.update(state.seen(CLUSTER), {}, Wanted("one", settings), OFFERED, "eu-central-1")
+    return plan.update(state.seen(CLUSTER), {}, ClusterSpec("one", settings), OFFERED, "eu-central-1")
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import external, options, ownership
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import Records, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import OwnershipSpec, Records
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import Record, found, target
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import PREFIX, Registry
 from botocore.exceptions import ClientError
@@ -33,7 +33,7 @@ def mark(registry: Registry, name: str, kind: str = "A") -> dict[str, Any]:
     return Record(registry.mark_of_alias(name, kind), "TXT", 300, (registry.text,)).set()
 
 
-def after(zone: list[Any], plan: Any, wanted: Wanted) -> list[Any]:
+def after(zone: list[Any], plan: Any, wanted: OwnershipSpec) -> list[Any]:
     changes = list(plan(wanted, Records(zone, wanted.registry)))
     assert all(each.before is None or each.before in zone for each in changes)
     return [each for each in zone if each not in [change.before for change in changes]] + [each.after for each in changes if each.after]
@@ -55,7 +55,7 @@ def test_in_any_zone_no_name_is_lost_and_records_of_others_stay() -> None:
         foreign = [alias(name, chance.choice([OURS, THEIRS])) for name in others] + [Record(ours[0], "TXT", 60, ("v=spf1 -all",)).set()]
         foreign += [mark(replace(registry, owner="dev2"), name) for name in others[1:]]
         stale = [mark(replace(registry, owner="lost"), name) for name in ours if chance.random() < 0.3]
-        wanted = Wanted(registry, ours, OURS, exclusive=chance.random() < 0.5, dual_stack=len(kinds) == 2)
+        wanted = OwnershipSpec(registry, ours, OURS, exclusive=chance.random() < 0.5, dual_stack=len(kinds) == 2)
 
         given = after(own + foreign + stale, ownership.hand_over, wanted)
         assert content(given) == content(own + foreign + [mark(registry, found(each).name, each["Type"]) for each in own]), seed
@@ -67,9 +67,9 @@ def test_in_any_zone_no_name_is_lost_and_records_of_others_stay() -> None:
 def test_a_rebuilt_cluster_takes_the_names_and_the_lost_one_cannot_remove_them() -> None:
     lost, new = Registry("lost"), Registry("new")
     zone = [alias(SHOP, THEIRS), alias(SHOP, THEIRS, "AAAA"), mark(lost, SHOP), mark(lost, SHOP, "AAAA")]
-    moved = after(zone, ownership.hand_over, Wanted(new, [SHOP], OURS, exclusive=True, overwrite=True))
+    moved = after(zone, ownership.hand_over, OwnershipSpec(new, [SHOP], OURS, exclusive=True, overwrite=True))
     assert content(moved) == content([alias(SHOP), alias(SHOP, kind="AAAA"), mark(new, SHOP), mark(new, SHOP, "AAAA")])
-    assert after(moved, ownership.remove, Wanted(lost, [SHOP], targets=[THEIRS["dns_name"]], exclusive=True)) == moved
+    assert after(moved, ownership.remove, OwnershipSpec(lost, [SHOP], targets=[THEIRS["dns_name"]], exclusive=True)) == moved
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_rebuilt_cluster_takes_the_names_and_the_lost_one_cannot_remove_them()
 )
 def test_a_name_of_others_is_refused(zone: list[Any], told: str) -> None:
     with pytest.raises(Conflict, match=told):
-        after(zone, ownership.hand_over, Wanted(Registry("team"), [SHOP], OURS))
+        after(zone, ownership.hand_over, OwnershipSpec(Registry("team"), [SHOP], OURS))
 
 
 class Zone:

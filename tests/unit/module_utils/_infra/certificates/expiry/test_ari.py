@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import ari
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Found, Problem, Verdict, Window
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, ObservedCertificate, Problem, Verdict, Window
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from cryptography import x509
@@ -38,10 +38,10 @@ def name(made: Issued = LEAF) -> str:
     return known
 
 
-def ask(issuer: Web, *made: Issued, slept: list[float] | None = None, **options: Any) -> list[Found]:
+def ask(issuer: Web, *made: Issued, slept: list[float] | None = None, **options: Any) -> list[ObservedCertificate]:
     request = Request(acme_directory=f"{issuer.url}/directory", **{"timeout": 5.0, **options})
     context = Context(environ={}, now=lambda: NOW, sleep=(slept if slept is not None else []).append)
-    return list(ari.enrich([Found("file", each.facts.subject, chain=(each.facts,)) for each in made or (LEAF,)], request, context))
+    return list(ari.enrich([ObservedCertificate("file", each.facts.subject, chain=(each.facts,)) for each in made or (LEAF,)], request, context))
 
 
 def window(start: datetime, end: datetime, **more: str) -> dict[str, Any]:
@@ -150,7 +150,7 @@ def test_an_issuer_that_offers_none_or_is_not_there(issuer: Web) -> None:
 
 
 def test_nobody_is_asked_about_certificates_of_unknown_issuers(issuer: Web) -> None:
-    (found,) = ari.enrich([Found("file", "x", chain=(LEAF.facts,))], Request(), Context(environ={}))
+    (found,) = ari.enrich([ObservedCertificate("file", "x", chain=(LEAF.facts,))], Request(), Context(environ={}))
     assert (found.window, found.problems, found.facts) == (None, (), {})
-    (empty,) = ari.enrich([Found("file", "x")], Request(acme_directory=issuer.url), Context(environ={}))
-    assert empty == Found("file", "x")
+    (empty,) = ari.enrich([ObservedCertificate("file", "x")], Request(acme_directory=issuer.url), Context(environ={}))
+    assert empty == ObservedCertificate("file", "x")

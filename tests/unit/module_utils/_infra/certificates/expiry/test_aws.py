@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Found, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, ObservedCertificate, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import AwsPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import aws
@@ -58,7 +58,7 @@ def api(monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
         yield Api(aws, lists)
 
 
-def look(api: Api, *services: str, **options: Any) -> list[Found]:
+def look(api: Api, *services: str, **options: Any) -> list[ObservedCertificate]:
     part = AwsPart("eu-central-1", endpoint_url=api.aws.url, services=services or ("acm", "iam", "rds"), **options)
     return list(aws.collect([part], Request(), Context(environ={}, now=lambda: NOW)))
 

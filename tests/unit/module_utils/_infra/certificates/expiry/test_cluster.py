@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Row, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Row, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import ClusterPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import cluster
@@ -107,7 +107,7 @@ def world(tmp_path: Path) -> Iterator[Cluster]:
         yield Cluster(api, Cage(), tmp_path)
 
 
-def look(path: Path, **options: Any) -> list[Found]:
+def look(path: Path, **options: Any) -> list[ObservedCertificate]:
     return list(cluster.collect([ClusterPart(str(path), **options)], Request(connect_timeout=1, timeout=3), CONTEXT))
 
 

@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
     CODES,
     DEFAULT,
-    Found,
+    ObservedCertificate,
     Row,
     Threshold,
     Thresholds,
@@ -337,7 +337,7 @@ def test_a_proxy_that_is_not_there(zoo: Zoo, animal: str, code: str) -> None:
 # --- names and addresses
 
 
-def probe(endpoints: Sequence[Endpoint], resolve: Any = None, limits: Limits = LIMITS, concurrency: int = 8) -> list[Found]:
+def probe(endpoints: Sequence[Endpoint], resolve: Any = None, limits: Limits = LIMITS, concurrency: int = 8) -> list[ObservedCertificate]:
     def nobody(host: str) -> tuple[str, ...]:
         raise AssertionError(f"{host} was resolved")
 

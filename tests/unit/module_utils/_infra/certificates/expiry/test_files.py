@@ -14,7 +14,13 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Found, Problem, Threshold, Thresholds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
+    DEFAULT,
+    ObservedCertificate,
+    Problem,
+    Threshold,
+    Thresholds,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, files
@@ -28,7 +34,7 @@ LEAF = pki.issue("web", INTERMEDIATE, names=["web.example.test"])
 OTHER = pki.issue("other", ROOT)
 
 
-def look(path: Path | str, environ: dict[str, str] | None = None, **options: str) -> list[Found]:
+def look(path: Path | str, environ: dict[str, str] | None = None, **options: str) -> list[ObservedCertificate]:
     return list(files.collect([FilePart(str(path), **options)], Request(), Context(environ=environ or {})))
 
 
@@ -38,16 +44,16 @@ def written(folder: Path, content: bytes, name: str = "a.pem") -> Path:
     return path
 
 
-def one(path: Path | str, **options: str) -> Found:
+def one(path: Path | str, **options: str) -> ObservedCertificate:
     (found,) = look(path, **options)
     return found
 
 
-def codes(found: Found) -> list[str]:
+def codes(found: ObservedCertificate) -> list[str]:
     return [problem.code for problem in found.problems]
 
 
-def subjects(rows: list[Found]) -> list[list[str]]:
+def subjects(rows: list[ObservedCertificate]) -> list[list[str]]:
     return [[certificate.subject.removeprefix("CN=") for certificate in found.chain] for found in rows]
 
 

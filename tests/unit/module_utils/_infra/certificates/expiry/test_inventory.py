@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Missing, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory, run
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem, Row, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem, Row, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OPTIONS, FilePart, OwnPart, Reports, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import ADDITIONS, SOURCES, Addition, Context, Source
 from support import pki
@@ -27,7 +27,7 @@ class Given(Source):
 
     finds: tuple[Any, ...] = ()
 
-    def collect(self, request: Request, context: Context) -> Iterator[Found]:
+    def collect(self, request: Request, context: Context) -> Iterator[ObservedCertificate]:
         for each in self.finds:
             if isinstance(each, Exception):
                 raise each
@@ -60,20 +60,22 @@ def test_what_is_not_asked_for_is_not_looked_at() -> None:
     ],
 )
 def test_a_source_that_fails_is_unknown_and_the_rest_goes_on(error: Exception, code: str, text: str) -> None:
-    first, failed, last = rows(given(Found("file", "/a.pem", chain=(LEAF,)), error), given(Found("own", "ca", chain=(LEAF,)), name="own", option="own"))
+    first, failed, last = rows(
+        given(ObservedCertificate("file", "/a.pem", chain=(LEAF,)), error), given(ObservedCertificate("own", "ca", chain=(LEAF,)), name="own", option="own")
+    )
     assert (first.verdict, last.verdict) == (Verdict.OK, Verdict.OK)
     assert (failed.verdict, failed.problems, failed.name) == (Verdict.UNKNOWN, (Problem(code, text),), "all files")
 
 
 def test_what_two_parts_find_is_there_once() -> None:
-    found = Found("file", "/a.pem", {"path": "/a.pem"}, (LEAF,))
+    found = ObservedCertificate("file", "/a.pem", {"path": "/a.pem"}, (LEAF,))
     other = replace(found, labels={"path": "/b.pem"})
     assert [row.labels["path"] for row in rows(given(found, found, other))] == ["/a.pem", "/b.pem"]
 
 
 def test_what_was_read_in_two_ways_keeps_both_reasons() -> None:
     """A store is listed with two passwords: neither error hides the other."""
-    failed = [Found("file", "/k.p12", problems=(Problem("wrong_password", text),)) for text in ("the first", "the second", "the first")]
+    failed = [ObservedCertificate("file", "/k.p12", problems=(Problem("wrong_password", text),)) for text in ("the first", "the second", "the first")]
     assert [row.reasons for row in rows(given(*failed))] == [("the first",), ("the second",)]
 
 
@@ -83,14 +85,14 @@ def test_nothing_looked_at_is_nothing_known() -> None:
 
 
 def test_rows_come_as_they_are_found() -> None:
-    def endless() -> Iterator[Found]:
+    def endless() -> Iterator[ObservedCertificate]:
         number = 0
         while True:
             number += 1
-            yield Found("file", f"/{number}")
+            yield ObservedCertificate("file", f"/{number}")
 
     class Endless(Source):
-        def collect(self, request: Request, context: Context) -> Iterator[Found]:
+        def collect(self, request: Request, context: Context) -> Iterator[ObservedCertificate]:
             return endless()
 
     taken = inventory.take(Request(files=(FilePart("/x"),), verify=False), CONTEXT, lambda: NOW, [Endless("file", "files", "")])
@@ -100,30 +102,30 @@ def test_rows_come_as_they_are_found() -> None:
 def test_all_rows_are_judged_at_one_time() -> None:
     soon = pki.issue("soon", ends=NOW + DAY).facts
     asked = Request(files=(FilePart("/x"),), verify=False, now=NOW + 2 * DAY)
-    (row,) = rows(given(Found("file", "x", chain=(soon,))), request=asked)
+    (row,) = rows(given(ObservedCertificate("file", "x", chain=(soon,))), request=asked)
     assert row.verdict is Verdict.EXPIRED
 
 
 def test_an_addition_is_asked_only_if_it_is_wanted() -> None:
     class Revoked(Addition):
-        def enrich(self, found: Any, request: Request, context: Context) -> Iterator[Found]:
+        def enrich(self, found: Any, request: Request, context: Context) -> Iterator[ObservedCertificate]:
             return (replace(each, problems=(*each.problems, Problem("revoked", "revoked yesterday"))) for each in found)
 
     for wanted, verdict in ((True, Verdict.CRITICAL), (False, Verdict.OK)):
         request = Request(files=(FilePart("/x"),), verify=False, revocation=wanted)
-        (row,) = inventory.take(request, CONTEXT, lambda: NOW, [given(Found("file", "x", chain=(LEAF,)))], [Revoked("revocation", "")])
+        (row,) = inventory.take(request, CONTEXT, lambda: NOW, [given(ObservedCertificate("file", "x", chain=(LEAF,)))], [Revoked("revocation", "")])
         assert row.verdict is verdict
 
 
 def test_an_addition_that_fails_loses_no_row() -> None:
     class Broken(Addition):
-        def enrich(self, found: Any, request: Request, context: Context) -> Iterator[Found]:
+        def enrich(self, found: Any, request: Request, context: Context) -> Iterator[ObservedCertificate]:
             taken = [next(found) for _ in range(3)]
             yield replace(taken[1], facts={"ocsp": "good"})
             raise Unreachable("the issuer does not answer")
 
     request = Request(files=(FilePart("/x"),), verify=False, revocation=True)
-    source = given(*(Found("file", f"/{number}", chain=(LEAF,)) for number in range(5)))
+    source = given(*(ObservedCertificate("file", f"/{number}", chain=(LEAF,)) for number in range(5)))
     found = list(inventory.take(request, CONTEXT, lambda: NOW, [source], [Broken("revocation", "")]))
     assert sorted(row.name for row in found) == ["/0", "/1", "/2", "/3", "/4", "revocation"]
     assert [row.name for row in found if row.facts] == ["/1"]
@@ -139,7 +141,9 @@ def test_the_table_of_sources_fits_the_options() -> None:
 
 def test_a_result_begins_with_what_is_urgent_and_is_changed_by_reports_only(tmp_path: Any) -> None:
     request = Request(files=(FilePart("/x"),), verify=False, reports=Reports(textfile=tmp_path / "c.prom"))
-    source = given(Found("file", "/good.pem", chain=(LEAF,)), Found("file", "/bad.pem", chain=(pki.issue("old", ends=NOW - DAY).facts,)))
+    source = given(
+        ObservedCertificate("file", "/good.pem", chain=(LEAF,)), ObservedCertificate("file", "/bad.pem", chain=(pki.issue("old", ends=NOW - DAY).facts,))
+    )
     ticks = iter([10.0, 12.5] * 9)
     context = Context(environ={}, clock=lambda: next(ticks))
     shown: list[str] = []

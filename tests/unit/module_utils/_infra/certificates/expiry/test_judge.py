@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
     CODES,
     DEFAULT,
-    Found,
+    ObservedCertificate,
     Problem,
     Row,
     Threshold,
@@ -39,7 +39,7 @@ def dated(begins: datetime | None, ends: datetime, subject: str = "CN=x") -> Cer
 
 
 def verdict(certificate: Certificate, now: datetime, limits: Thresholds = DEFAULT, window: Window | None = None) -> Verdict:
-    return judge(Found("file", "x", chain=(certificate,), window=window), limits, now, None).verdict
+    return judge(ObservedCertificate("file", "x", chain=(certificate,), window=window), limits, now, None).verdict
 
 
 def lifetimes() -> Iterator[tuple[datetime, timedelta]]:
@@ -97,7 +97,7 @@ def test_it_never_gets_better_by_waiting() -> None:
 
 def test_renew_at_is_the_first_moment_that_is_not_ok() -> None:
     for begins, lifetime in lifetimes():
-        row = judge(Found("file", "x", chain=(dated(begins, begins + lifetime),)), DEFAULT, begins, None)
+        row = judge(ObservedCertificate("file", "x", chain=(dated(begins, begins + lifetime),)), DEFAULT, begins, None)
         assert row.renew_at is not None
         assert verdict(row.certificates[0], row.renew_at) is not Verdict.OK
         assert verdict(row.certificates[0], row.renew_at - timedelta(microseconds=1)) is Verdict.OK
@@ -118,7 +118,7 @@ def test_an_end_without_a_beginning_is_judged_by_days() -> None:
     certificate = dated(None, NOW + 30 * DAY)
     assert verdict(certificate, NOW - SECOND) is Verdict.OK
     assert verdict(certificate, NOW) is Verdict.WARNING
-    row = judge(Found("aws", "x", chain=(certificate,)), DEFAULT, NOW, None)
+    row = judge(ObservedCertificate("aws", "x", chain=(certificate,)), DEFAULT, NOW, None)
     assert (row.lifetime_seconds, row.remaining_seconds) == (None, 30 * 86400)
 
 
@@ -139,7 +139,7 @@ def test_not_yet_valid_with_a_clock_that_is_a_little_behind() -> None:
     certificate = dated(NOW, NOW + 90 * DAY)
 
     def codes(now: datetime, **options: timedelta) -> list[str]:
-        return [problem.code for problem in judge(Found("file", "x", chain=(certificate,)), DEFAULT, now, None, **options).problems]
+        return [problem.code for problem in judge(ObservedCertificate("file", "x", chain=(certificate,)), DEFAULT, now, None, **options).problems]
 
     assert codes(NOW - 5 * MINUTE - SECOND) == ["not_yet_valid"]
     assert codes(NOW - 5 * MINUTE) == codes(NOW - SECOND) == ["clock_skew"]
@@ -166,14 +166,16 @@ def test_a_window_of_the_issuer_takes_the_place_of_the_warning() -> None:
     assert verdict(certificate, NOW + 55 * DAY) is Verdict.WARNING
     # ... of the critical one never: who waits for a window that comes too late has an outage
     beyond = Window(NOW + 75 * DAY, NOW + 76 * DAY)
-    row = judge(Found("file", "x", chain=(certificate,), window=beyond), DEFAULT, NOW + 66 * DAY, None)
+    row = judge(ObservedCertificate("file", "x", chain=(certificate,), window=beyond), DEFAULT, NOW + 66 * DAY, None)
     assert (row.verdict, row.renew_at) == (Verdict.CRITICAL, NOW + 66 * DAY)
-    row = judge(Found("file", "x", chain=(certificate,), window=early), DEFAULT, NOW + 2 * DAY, None)
+    row = judge(ObservedCertificate("file", "x", chain=(certificate,), window=early), DEFAULT, NOW + 2 * DAY, None)
     assert row.renew_at == NOW
     chain = (certificate, dated(NOW - 10 * DAY, NOW + 2000 * DAY, "CN=ca"))  # ... and of the leaf's only: it is not the authority that is renewed
-    assert judge(Found("file", "x", chain=chain, window=late), DEFAULT, NOW + 65 * DAY, None).reasons[0].count("CN=ca") == 0
-    assert judge(Found("file", "x", chain=(chain[1], chain[1]), window=early), DEFAULT, NOW, None).verdict is Verdict.WARNING
-    assert [problem.code for problem in judge(Found("file", "x", chain=(chain[0], chain[1]), window=early), DEFAULT, NOW, None).problems] == ["renewal_due"]
+    assert judge(ObservedCertificate("file", "x", chain=chain, window=late), DEFAULT, NOW + 65 * DAY, None).reasons[0].count("CN=ca") == 0
+    assert judge(ObservedCertificate("file", "x", chain=(chain[1], chain[1]), window=early), DEFAULT, NOW, None).verdict is Verdict.WARNING
+    assert [problem.code for problem in judge(ObservedCertificate("file", "x", chain=(chain[0], chain[1]), window=early), DEFAULT, NOW, None).problems] == [
+        "renewal_due"
+    ]
     assert "renewal window began at 2026-06-15T12:00:00Z and ended at 2026-06-16T12:00:00Z" in row.reasons[0]
 
 
@@ -186,7 +188,7 @@ LEAF = issue("web", MIDDLE, names=["web.example.test"])
 
 
 def served(*chain: Issued, peer: str = "web.example.test", roots: tuple[Issued, ...] = (ROOT,), now: datetime = NOW, problems: tuple[Problem, ...] = ()) -> Row:
-    found = Found("endpoint", f"{peer}:443", chain=tuple(each.facts for each in chain), peer=peer, problems=problems)
+    found = ObservedCertificate("endpoint", f"{peer}:443", chain=tuple(each.facts for each in chain), peer=peer, problems=problems)
     return judge(found, DEFAULT, now, Roots(root.facts for root in roots))
 
 
@@ -235,7 +237,7 @@ def test_a_chain_that_nobody_trusts_still_has_dates() -> None:
 
 
 def test_names_are_checked_without_roots() -> None:
-    found = Found("endpoint", "x", chain=(LEAF.facts,), peer="other.example.test")
+    found = ObservedCertificate("endpoint", "x", chain=(LEAF.facts,), peer="other.example.test")
     assert codes(judge(found, DEFAULT, NOW, None)) == ["wrong_name"]
 
 
@@ -254,7 +256,7 @@ def test_an_expired_leaf_is_said_once() -> None:
 
 @pytest.mark.parametrize("code", ["timeout", "refused", "unresolved", "not_tls", "forbidden", "wrong_password", "damaged"])
 def test_what_is_unknown_is_never_ok(code: str) -> None:
-    row = judge(Found("endpoint", "x", problems=(Problem(code, "why"),)), DEFAULT, NOW, None)
+    row = judge(ObservedCertificate("endpoint", "x", problems=(Problem(code, "why"),)), DEFAULT, NOW, None)
     assert (row.verdict, row.reasons, row.not_after) == (Verdict.UNKNOWN, ("why",), None)
     assert served(LEAF, MIDDLE, problems=(Problem(code, "why"),)).verdict is Verdict.UNKNOWN
     expired = issue("web", MIDDLE, names=["web.example.test"], ends=NOW - DAY)
@@ -262,23 +264,26 @@ def test_what_is_unknown_is_never_ok(code: str) -> None:
 
 
 def test_nothing_found_is_unknown() -> None:
-    row = judge(Found("file", "/empty.pem"), DEFAULT, NOW, None)
+    row = judge(ObservedCertificate("file", "/empty.pem"), DEFAULT, NOW, None)
     assert (row.verdict, codes(row)) == (Verdict.UNKNOWN, ["no_certificate"])
-    assert judge(Found("file", "x", problems=(Problem("root_sent", "x"),)), DEFAULT, NOW, None).verdict is Verdict.UNKNOWN
+    assert judge(ObservedCertificate("file", "x", problems=(Problem("root_sent", "x"),)), DEFAULT, NOW, None).verdict is Verdict.UNKNOWN
 
 
 def test_thresholds_of_a_source_take_the_place_of_the_others() -> None:
     certificate = dated(NOW - 300 * DAY, NOW + 10 * DAY)
-    found = Found("own", "x", chain=(certificate,), thresholds=Thresholds(Threshold(1, 5), Threshold(1, 2)))
+    found = ObservedCertificate("own", "x", chain=(certificate,), thresholds=Thresholds(Threshold(1, 5), Threshold(1, 2)))
     assert judge(found, DEFAULT, NOW, None).verdict is Verdict.OK
     assert judge(replace(found, thresholds=None), DEFAULT, NOW, None).verdict is Verdict.CRITICAL
 
 
 def test_a_row_as_json() -> None:
-    written = row_json(judge(Found("file", "x", {"path": "/x"}, (dated(NOW - DAY, LAST),), facts={"in_use": True}), DEFAULT, NOW, None))
+    written = row_json(judge(ObservedCertificate("file", "x", {"path": "/x"}, (dated(NOW - DAY, LAST),), facts={"in_use": True}), DEFAULT, NOW, None))
     assert written["not_after"] == "9999-12-31T23:59:59Z"
     assert (written["verdict"], written["codes"], written["labels"], written["facts"]) == ("ok", [], {"path": "/x"}, {"in_use": True})
-    assert row_json(judge(Found("file", "x", chain=(dated(None, datetime(1, 2, 3, tzinfo=UTC)),)), DEFAULT, NOW, None))["not_after"] == "0001-02-03T00:00:00Z"
+    assert (
+        row_json(judge(ObservedCertificate("file", "x", chain=(dated(None, datetime(1, 2, 3, tzinfo=UTC)),)), DEFAULT, NOW, None))["not_after"]
+        == "0001-02-03T00:00:00Z"
+    )
 
 
 @pytest.mark.parametrize(
@@ -298,9 +303,9 @@ def test_a_file_with_an_old_cross_signed_root_is_judged_by_the_path_that_clients
     old, new = authority("Old Root", ends=NOW - 900 * DAY), authority("New Root")
     crossed = authority("New Root", old, key=new.key, ends=NOW - DAY)
     between = authority("Between", new)
-    found = Found("file", "x", chain=(issue("web", between).facts, between.facts, crossed.facts))
+    found = ObservedCertificate("file", "x", chain=(issue("web", between).facts, between.facts, crossed.facts))
     assert judge(found, DEFAULT, NOW, None).verdict is Verdict.EXPIRED
     row = judge(found, DEFAULT, NOW, Roots([new.facts]))
     assert (row.verdict, [problem.code for problem in row.problems]) == (Verdict.WARNING, ["expired_in_chain"])
-    ended = Found("file", "x", chain=(found.chain[0], authority("Between", new, key=between.key, ends=NOW - DAY).facts))
+    ended = ObservedCertificate("file", "x", chain=(found.chain[0], authority("Between", new, key=between.key, ends=NOW - DAY).facts))
     assert judge(ended, DEFAULT, NOW, Roots([new.facts])).verdict is Verdict.EXPIRED

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Threshold, Thresholds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Threshold, Thresholds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KUBERNETES, KubernetesPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import kubernetes
@@ -42,7 +42,7 @@ def part(api: KubeApi, tmp_path: Path) -> KubernetesPart:
     return KubernetesPart(str(api.kubeconfig(tmp_path)), keys=KEYS)
 
 
-def look(*parts: KubernetesPart) -> list[Found]:
+def look(*parts: KubernetesPart) -> list[ObservedCertificate]:
     return list(kubernetes.collect(parts, Request(), CONTEXT))
 
 
@@ -78,7 +78,7 @@ def hook(name: str, **client: str) -> dict[str, Any]:
     return {"name": name, "clientConfig": {"url": "https://127.0.0.1", **client}, "sideEffects": "None", "admissionReviewVersions": ["v1"]}
 
 
-def codes(rows: list[Found]) -> dict[str, list[str]]:
+def codes(rows: list[ObservedCertificate]) -> dict[str, list[str]]:
     return {found.name: [problem.code for problem in found.problems] for found in rows}
 
 

@@ -9,7 +9,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OwnPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import own
@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from support import pki
 
 
-def look(path: Path) -> dict[str, Found]:
+def look(path: Path) -> dict[str, ObservedCertificate]:
     return {found.name: found for found in own.collect([OwnPart(str(path))], Request(), Context(environ={}))}
 
 

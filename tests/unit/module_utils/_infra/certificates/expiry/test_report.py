@@ -20,7 +20,14 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Found, Problem, Row, Verdict, Window
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
+    DEFAULT,
+    ObservedCertificate,
+    Problem,
+    Row,
+    Verdict,
+    Window,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Reports
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report import files, ics, junit, listing, textfile, title
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report.table import table
@@ -34,23 +41,29 @@ def dated(ends: datetime, subject: str = "CN=web,O=Example", serial: str = "1F")
     return Certificate(subject, "O=CA,CN=Issuing CA", serial, NOW - 90 * DAY, ends, fingerprint=sha256(f"{subject!r} {ends}".encode()).hexdigest())
 
 
-def row(found: Found) -> Row:
+def row(found: ObservedCertificate) -> Row:
     return judge(found, DEFAULT, NOW, None)
 
 
 def rows() -> list[Row]:
     endpoint = {"address": "192.0.2.1", "server_name": "web.example.test", "host": "web.example.test", "port": "443"}
     return [
-        row(Found("endpoint", "web.example.test:443", endpoint, (dated(NOW + 80 * DAY), dated(NOW + 900 * DAY, "CN=Issuing CA")))),
-        row(Found("endpoint", "web.example.test:443", {**endpoint, "address": "2001:db8::1"}, problems=(Problem("timeout", "no answer in 5 s"),))),
-        row(Found("file", "/etc/ssl/old.pem#1", {"path": "/etc/ssl/old.pem"}, (dated(NOW - DAY),))),
+        row(ObservedCertificate("endpoint", "web.example.test:443", endpoint, (dated(NOW + 80 * DAY), dated(NOW + 900 * DAY, "CN=Issuing CA")))),
         row(
-            Found(
+            ObservedCertificate("endpoint", "web.example.test:443", {**endpoint, "address": "2001:db8::1"}, problems=(Problem("timeout", "no answer in 5 s"),))
+        ),
+        row(ObservedCertificate("file", "/etc/ssl/old.pem#1", {"path": "/etc/ssl/old.pem"}, (dated(NOW - DAY),))),
+        row(
+            ObservedCertificate(
                 "kubernetes", "Secret shop/tls tls.crt#1", {"kind": "Secret", "namespace": "shop", "object": "tls", "key": "tls.crt"}, (dated(NOW + 3 * DAY),)
             )
         ),
-        row(Found("own", "signing key ci", {"kind": "key"}, (dated(NOW + 20 * DAY, "no common name"),))),
-        row(Found("file", NASTY, {"path": NASTY, "9-odd": NASTY}, (dated(NOW + 500 * DAY, f"CN={NASTY}"),), (Problem("legacy_encryption", NASTY),))),
+        row(ObservedCertificate("own", "signing key ci", {"kind": "key"}, (dated(NOW + 20 * DAY, "no common name"),))),
+        row(
+            ObservedCertificate(
+                "file", NASTY, {"path": NASTY, "9-odd": NASTY}, (dated(NOW + 500 * DAY, f"CN={NASTY}"),), (Problem("legacy_encryption", NASTY),)
+            )
+        ),
     ]
 
 
@@ -111,7 +124,7 @@ def test_the_metrics_that_dashboards_for_blackbox_know() -> None:
     root = authority(ends=NOW + 1000 * DAY)
     middle = authority("Middle", root, ends=NOW + 9 * DAY)
     leaf = issue("web", middle, names=["web.example.test"])
-    found = Found("endpoint", "web.example.test:443", {"address": "192.0.2.1"}, (leaf.facts, middle.facts), peer="web.example.test")
+    found = ObservedCertificate("endpoint", "web.example.test:443", {"address": "192.0.2.1"}, (leaf.facts, middle.facts), peer="web.example.test")
     judged = [judge(replace(found, peer=peer), DEFAULT, NOW, Roots([root.facts])) for peer in ("web.example.test", "other.example.test")]
     text = metrics(judged[:1], NOW)
     for family in ("probe_ssl_earliest_cert_expiry", "probe_ssl_last_chain_expiry_timestamp_seconds"):
@@ -143,7 +156,7 @@ def test_labels_are_escaped_and_series_unique() -> None:
 
 
 def test_the_worse_of_two_rows_that_are_called_the_same_is_kept() -> None:
-    good, bad = row(Found("file", "x", chain=(dated(NOW + 80 * DAY),))), row(Found("file", "x", chain=(dated(NOW - DAY),)))
+    good, bad = row(ObservedCertificate("file", "x", chain=(dated(NOW + 80 * DAY),))), row(ObservedCertificate("file", "x", chain=(dated(NOW - DAY),)))
     for order in ([good, bad], [bad, good]):
         assert of(metrics(order, NOW), "slipway_certificate_verdict") == [4]
 
@@ -201,7 +214,7 @@ def events(of_rows: Sequence[Row]) -> list[dict[str, str]]:
 
 
 def test_a_calendar_has_an_event_for_each_certificate_with_an_alarm_when_to_renew() -> None:
-    (event,) = events([row(Found("file", "/etc/x.pem", chain=(dated(datetime(2026, 9, 1, tzinfo=UTC)),)))])
+    (event,) = events([row(ObservedCertificate("file", "/etc/x.pem", chain=(dated(datetime(2026, 9, 1, tzinfo=UTC)),)))])
     assert (event["DTSTART"], event["DTSTAMP"]) == ("20260901T000000Z", "20260317T120000Z")
     assert event["SUMMARY"] == "Certificate expires: /etc/x.pem"
     assert event["DESCRIPTION"] == r"/etc/x.pem\nSubject: CN=web\,O=Example\nIssuer: O=CA\,CN=Issuing CA\nSerial: 1F"
@@ -209,22 +222,22 @@ def test_a_calendar_has_an_event_for_each_certificate_with_an_alarm_when_to_rene
 
 
 def test_an_event_keeps_its_identity_and_one_certificate_is_one_event() -> None:
-    same = [row(Found("endpoint", "w.example.test:443", {"address": f"192.0.2.{number}"}, (dated(NOW + 80 * DAY),))) for number in range(30)]
+    same = [row(ObservedCertificate("endpoint", "w.example.test:443", {"address": f"192.0.2.{number}"}, (dated(NOW + 80 * DAY),))) for number in range(30)]
     (event,) = events(same)
     assert event["SUMMARY"] == "Certificate expires: w.example.test:443 (192.0.2.0) and 29 more"
     assert "... and 10 more" in event["DESCRIPTION"]
-    later = [judge(Found(each.source, each.name, each.labels, each.certificates), DEFAULT, NOW + 70 * DAY, None) for each in same]
+    later = [judge(ObservedCertificate(each.source, each.name, each.labels, each.certificates), DEFAULT, NOW + 70 * DAY, None) for each in same]
     assert ics.text(later) == ics.text(same) == ics.text(same[::-1])
-    without_bytes = [row(Found("aws", name, chain=(replace(dated(NOW + DAY), fingerprint=""),))) for name in ("one", "two")]
+    without_bytes = [row(ObservedCertificate("aws", name, chain=(replace(dated(NOW + DAY), fingerprint=""),))) for name in ("one", "two")]
     assert len({each["UID"] for each in events([*same, *without_bytes])}) == 3
 
 
 def test_a_calendar_holds_against_what_certificates_say() -> None:
-    (event,) = events([row(Found("file", NASTY, chain=(dated(datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC), f"CN={NASTY}"),)))])
+    (event,) = events([row(ObservedCertificate("file", NASTY, chain=(dated(datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC), f"CN={NASTY}"),)))])
     assert event["DTSTART"] == "99991231T235959Z"
     assert r'a"b\\c\\nd\;e\,f<g>&\\x1b[31m' in event["SUMMARY"]
-    assert len(events([row(Found("aws", NASTY, chain=(replace(dated(NOW + DAY), fingerprint=""),)))])) == 1
-    assert events([row(Found("file", "x", problems=(Problem("unreadable", "why"),)))]) == []
+    assert len(events([row(ObservedCertificate("aws", NASTY, chain=(replace(dated(NOW + DAY), fingerprint=""),)))])) == 1
+    assert events([row(ObservedCertificate("file", "x", problems=(Problem("unreadable", "why"),)))]) == []
 
 
 @pytest.mark.parametrize("character", ["a", "ü", "証", "😀"])
@@ -237,7 +250,7 @@ def test_folding(character: str) -> None:
 
 def test_an_alarm_follows_the_window_of_the_issuer() -> None:
     window = Window(NOW + 5 * DAY, NOW + 6 * DAY)
-    (event,) = events([row(Found("own", "web", chain=(dated(NOW + 80 * DAY),), window=window))])
+    (event,) = events([row(ObservedCertificate("own", "web", chain=(dated(NOW + 80 * DAY),), window=window))])
     assert "TRIGGER;VALUE=DATE-TIME:20260620T120000Z" in event["ALARM"]
 
 
@@ -255,7 +268,7 @@ def test_the_result_as_json() -> None:
 
 @pytest.mark.parametrize("kind", ["textfile", "junit", "calendar", "report"])
 def test_a_report_does_not_change_because_time_passes(tmp_path: Path, kind: str) -> None:
-    found = (Found("file", "x", chain=(dated(NOW + 80 * DAY),)),)
+    found = (ObservedCertificate("file", "x", chain=(dated(NOW + 80 * DAY),)),)
     written = Reports(**{kind: tmp_path / "certificates.prom"})
     today, later = ([judge(each, DEFAULT, at, None) for each in found] for at in (NOW, NOW + DAY))
     assert files.save(written, today, NOW, False) == [str(tmp_path / "certificates.prom")]
@@ -270,7 +283,7 @@ def test_what_ends_next_has_not_ended() -> None:
         "not_after": "2026-06-18T12:00:00Z",
         "remaining_seconds": 3 * 86400,
     }
-    assert listing.next_expiry([row(Found("file", "x", chain=(dated(NOW - DAY),)))], NOW) is None
+    assert listing.next_expiry([row(ObservedCertificate("file", "x", chain=(dated(NOW - DAY),)))], NOW) is None
 
 
 def test_the_table_begins_with_what_is_urgent() -> None:
@@ -291,7 +304,7 @@ def test_a_terminal_obeys_no_certificate() -> None:
 
 def test_rows_of_one_endpoint_are_told_apart() -> None:
     assert [title(each) for each in rows()[:2]] == ["web.example.test:443 (192.0.2.1)", "web.example.test:443 (2001:db8::1)"]
-    other = row(Found("endpoint", "192.0.2.1:443", {"address": "192.0.2.1", "server_name": "shop.example.test"}, (dated(NOW + 80 * DAY),)))
+    other = row(ObservedCertificate("endpoint", "192.0.2.1:443", {"address": "192.0.2.1", "server_name": "shop.example.test"}, (dated(NOW + 80 * DAY),)))
     assert title(other) == "192.0.2.1:443 (as shop.example.test)"
 
 

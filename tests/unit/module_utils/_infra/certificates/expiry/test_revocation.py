@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import fetch, revocation
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Found, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, ObservedCertificate, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from cryptography import x509
@@ -49,15 +49,15 @@ def leaf(server: Web, *, responder: str = "", lists: Sequence[str] = (), issuer_
     return pki.issue("web", issuer, extensions=extensions, **options)
 
 
-def ask(*made: Issued, sent: Sequence[Issued] = (ROOT,), **options: Any) -> Found:
-    return ask_all([Found("endpoint", "web:443", chain=(*(each.facts for each in made), *(each.facts for each in sent)))], **options)[0]
+def ask(*made: Issued, sent: Sequence[Issued] = (ROOT,), **options: Any) -> ObservedCertificate:
+    return ask_all([ObservedCertificate("endpoint", "web:443", chain=(*(each.facts for each in made), *(each.facts for each in sent)))], **options)[0]
 
 
-def ask_all(rows: Sequence[Found], **options: Any) -> list[Found]:
+def ask_all(rows: Sequence[ObservedCertificate], **options: Any) -> list[ObservedCertificate]:
     return list(revocation.enrich(rows, Request(**{"timeout": 5.0, **options}), Context(environ={}, now=lambda: NOW)))
 
 
-def codes(found: Found) -> list[str]:
+def codes(found: ObservedCertificate) -> list[str]:
     return [problem.code for problem in found.problems]
 
 
@@ -188,7 +188,10 @@ def test_where_nothing_is_offered_nothing_is_missed(server: Web) -> None:
     plain = ask(leaf(server))
     assert (codes(plain), plain.facts) == ([], {"revocation": {"status": "not offered"}})
     assert codes(ask(leaf(server, lists=["ldap://directory.example.test/cn=list"]))) == []
-    assert ask_all([Found("file", "none"), Found("file", "root", chain=(ROOT.facts,))]) == [Found("file", "none"), Found("file", "root", chain=(ROOT.facts,))]
+    assert ask_all([ObservedCertificate("file", "none"), ObservedCertificate("file", "root", chain=(ROOT.facts,))]) == [
+        ObservedCertificate("file", "none"),
+        ObservedCertificate("file", "root", chain=(ROOT.facts,)),
+    ]
     assert server.log == []
 
 
@@ -254,7 +257,7 @@ def test_a_redirect_is_followed(server: Web) -> None:
 def test_a_thousand_certificates_of_one_list_fetch_it_once(server: Web) -> None:
     made = [leaf(server, lists=["/list"], key=ROOT.key) for _ in range(60)]
     server.answers["/list"] = der(listing(made[7]))
-    rows = ask_all([Found("file", str(number), chain=(each.facts, ROOT.facts)) for number, each in enumerate([*made, *made])])
+    rows = ask_all([ObservedCertificate("file", str(number), chain=(each.facts, ROOT.facts)) for number, each in enumerate([*made, *made])])
     assert [found.name for found in rows if found.problems] == ["7", "67"]
     assert [found.name for found in rows] == [str(number) for number in range(120)]
     assert server.log == ["GET /list"]
@@ -292,7 +295,7 @@ def test_a_trusted_root_need_not_be_sent(server: Web, tmp_path: Path) -> None:
     made = leaf(server, lists=["/list"])
     server.answers["/list"] = der(listing(made))
     (tmp_path / "ca.crt").write_bytes(ROOT.pem)
-    (found,) = ask_all([Found("file", "x", chain=(made.facts,))], ca_file=tmp_path / "ca.crt", system_roots=False)
+    (found,) = ask_all([ObservedCertificate("file", "x", chain=(made.facts,))], ca_file=tmp_path / "ca.crt", system_roots=False)
     assert codes(found) == ["revoked"]
 
 
@@ -306,7 +309,9 @@ def test_a_responder_that_never_answers_takes_its_time_and_no_more(server: Web) 
     server.answers["/slow"] = Answer(held=over)
     started = time.monotonic()
     try:
-        slow, fast = ask_all([Found("file", name, chain=(each.facts, ROOT.facts)) for name, each in (("slow", made), ("fast", quick))], timeout=0.3)
+        slow, fast = ask_all(
+            [ObservedCertificate("file", name, chain=(each.facts, ROOT.facts)) for name, each in (("slow", made), ("fast", quick))], timeout=0.3
+        )
         assert time.monotonic() - started < 5
     finally:
         over.set()
@@ -325,6 +330,6 @@ def test_a_serial_number_that_nobody_can_ask_for(server: Web) -> None:
     made = leaf(server, responder="/ocsp")
     odd = pki.with_serial(made, ROOT.key, b"\xff")
     facts = pki.read.certificate(odd)
-    (found,) = ask_all([Found("file", "odd", chain=(facts, ROOT.facts))])
+    (found,) = ask_all([ObservedCertificate("file", "odd", chain=(facts, ROOT.facts))])
     assert codes(found) == ["revocation_unknown"]
     assert "its serial number -1 is invalid" in found.problems[0].text

@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, files, jks, kubeconfig, pkcs12
@@ -179,7 +179,7 @@ def test_rows_of_a_key_store_have_its_aliases() -> None:
 # --- passwords of files
 
 
-def look(path: Path, environ: dict[str, str] | None = None, **options: str) -> list[Found]:
+def look(path: Path, environ: dict[str, str] | None = None, **options: str) -> list[ObservedCertificate]:
     return list(files.collect([FilePart(str(path), **options)], Request(), Context(environ=environ or {})))
 
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Found, Threshold, Thresholds, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Threshold, Thresholds, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.verify import Roots, paths, self_signed
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
@@ -135,7 +135,7 @@ def test_a_served_chain_is_ok_if_and_only_if_openssl_accepts_it(tmp_path: Path, 
         sent = chance.sample(middle, len(middle)) + [root] * (chance.random() < 0.2)
         trusted = chance.choice([[root]] * 6 + [[root, *middle], middle or [leaf]])
         host = chance.choice(["web.example.test"] * 9 + ["my_web.example.test"])
-        found = Found("endpoint", host, chain=tuple(each.facts for each in (leaf, *sent)), peer=host)
+        found = ObservedCertificate("endpoint", host, chain=tuple(each.facts for each in (leaf, *sent)), peer=host)
         row = judge(found, AT_THE_END, NOW, Roots(each.facts for each in trusted))
         theirs = accepted(leaf, sent, trusted, tmp_path, "-auth_level", "2", "-verify_hostname", host)
         assert (row.verdict is Verdict.OK) == theirs, f"chain {number}: {row.reasons}"

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox, services, twins
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.task import searched
 from support import kube_api
@@ -126,15 +126,15 @@ def test_claims_of_other_environments_do_not_count(api, client, provider, lease,
     namespace(api, "foreign")
     namespace(api, "shop-b", labels={"slipway.platform/environment": "stage"})
     namespace(api, "postgres-stage")
-    home = Home("dev", provider, Path(), Path(), "kube-system", "shop", lease=lease)
+    home = StateBackend("dev", provider, Path(), Path(), "kube-system", "shop", lease=lease)
     assert set(searched(home, ["postgres"], client)) == {"shop", "postgres"} | found
 
 
 def test_a_host_and_its_guest_leave_each_other_s_claims_alone(api, client):
     for name in ("postgres", "postgres-local-prod"):
         namespace(api, name)
-    host = Home("local", "kind", Path(), Path(), "kube-system", "shop", lease="local")
-    guest = Home("local-prod", "kind", Path(), Path(), "kube-system", "shop-local-prod", host="local", lease="local-prod")
+    host = StateBackend("local", "kind", Path(), Path(), "kube-system", "shop", lease="local")
+    guest = StateBackend("local-prod", "kind", Path(), Path(), "kube-system", "shop-local-prod", host="local", lease="local-prod")
     assert searched(host, [], client, ["local-prod"]) == [*OF_KUBERNETES, "postgres", "shop"]
     assert searched(guest, ["postgres-local-prod"], client) == ["postgres-local-prod", "shop-local-prod"]
 

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.choose import Scene, source
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.choose import RecoveryCatalog, source
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Snapshot, expired, holding
 
@@ -27,8 +27,8 @@ def states(history: str) -> list[Snapshot]:
     return [Snapshot(f"s{each}", "state", day(each), "", "launch" if each == 2 else "") for each in DAYS[history]]
 
 
-def chosen(current: str = "", history: str = "", to: moments.Wanted = moments.LATEST, lost: Any = (), **notes: Any) -> Any:
-    found = source(Scene(list(DAYS), current, states, Notes(current, **notes), current in ("", "h3"), lost), history, to)
+def chosen(current: str = "", history: str = "", to: moments.RecoveryTarget = moments.LATEST, lost: Any = (), **notes: Any) -> Any:
+    found = source(RecoveryCatalog(list(DAYS), current, states, Notes(current, **notes), current in ("", "h3"), lost), history, to)
     return found and (found.history, found.snapshot.id, found.only, found.over)
 
 

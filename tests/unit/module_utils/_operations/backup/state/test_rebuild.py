@@ -19,12 +19,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, Wanted
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import shape
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, history
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import Home
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import cluster_access, live, losses, notes, options, saved, task
@@ -91,7 +91,7 @@ class Shop:
     def fill(self, password: str) -> None:
         self.open_store()
         state = secrets.read(self.client, "services")
-        wanted = Wanted("shop-db", {"password": password}, type="servicebinding.io/postgresql")
+        wanted = SecretSpec("shop-db", {"password": password}, type="servicebinding.io/postgresql")
         secrets.write(self.client, secrets.plan([wanted], [Delivery("shop-db", "shop", "shop-db")], "services", state).changes)
         revisions = history.read(self.client, "shop", "shop")
         history.finish(self.client, "shop", "shop", history.begin(self.client, "shop", "shop", revisions, release(f"r.test/shop@{password}"), 0))
@@ -101,7 +101,7 @@ class Shop:
         results.keep(self.folder / "state/results", RESULTS)
         (self.folder / "state/tls").mkdir(exist_ok=True)
         (self.folder / "state/tls/ca.key").write_text(f"CA of {password}")
-        cache.save(Home.of(self.home), self.documents, [])
+        cache.save(StateBackend.of(self.home), self.documents, [])
 
     def seen(self) -> Any:
         stored = secrets.read(self.client, "services")
@@ -234,7 +234,7 @@ def test_a_rebuild_keeps_data_that_has_outlived_its_environment(shop: Shop) -> N
 @pytest.mark.slow
 def test_the_successor_of_a_lost_rds_instance_is_no_part_of_the_history_that_is_read(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(RESULTS, "postgres_result", {"backups": [{"name": "shop-db", "kind": "rds", "service": "shop"}]})
-    monkeypatch.setattr(cluster_access.Place, "rds_name", "slipway-prod")
+    monkeypatch.setattr(cluster_access.ClusterAccess, "rds_name", "slipway-prod")
     monkeypatch.setattr(losses, "has_instance", lambda _: True)
     monkeypatch.setattr(task.rebuild.Rebuild, "targets", lambda *_: {})
     shop.fill("password")
@@ -251,12 +251,12 @@ def test_a_lost_claim_returns_without_the_points_of_its_successor(shop: Shop, mo
     monkeypatch.setattr(task.rebuild, "kept_of", lambda *_: {"shop-files": Kept(points)})
     monkeypatch.setattr(task.rebuild.Rebuild, "_store", None)
     monkeypatch.setattr(task.rebuild.Rebuild, "_swapped", [Part.of(RESULTS["release_result"]["backups"][0])])
-    monkeypatch.setattr(cluster_access.Place, "site", lambda *_: None)
+    monkeypatch.setattr(cluster_access.ClusterAccess, "site", lambda *_: None)
     shop.api.put(CLAIM, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "shop-files", "namespace": "shop"}})
     shop.api.objects[CLAIM]["metadata"]["creationTimestamp"] = "2026-12-03T00:00:00Z"
     for named, point in (("", points[1]), ("a-history", points[2])):
         plan = notes.Plan("a-history", "", "latest", {"to": "", "history": named})
-        assert task.rebuild.Rebuild(cluster_access.Place({}, Home.of(shop.home), print), plan).targets(True) == {"shop-files": point}
+        assert task.rebuild.Rebuild(cluster_access.ClusterAccess({}, StateBackend.of(shop.home), print), plan).targets(True) == {"shop-files": point}
 
 
 def test_a_state_keeps_all_bytes_and_follows_its_registry() -> None:
