@@ -10,9 +10,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime
 from typing import Any
-from xml.etree import ElementTree
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import stored, table
+from ansible_collections.slipway.platform.plugins.module_utils._base import junit, stored, table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.credentials import without_login
@@ -22,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 FORMAT = stored.Format("audit")
 _SHOWN = 30  # faults of an item in the terminal
 _WIDTH = 150
+_OUTCOMES = {State.FAILED: "failure", State.UNKNOWN: "error", State.WAIVED: "skipped"}
 
 
 @dataclass(frozen=True)
@@ -130,22 +130,21 @@ def as_json(result: Result) -> str:
 
 def as_junit(result: Result) -> str:
     """A test case for each item. Unknown is an error, so that no pipeline takes it for a pass; waived is skipped."""
-    tags = {State.FAILED: ("failure", "failures"), State.UNKNOWN: ("error", "errors"), State.WAIVED: ("skipped", "skipped")}
-    totals = {"tests": str(len(result.answers))} | {total: str(result.counts[state]) for state, (_, total) in tags.items()}
-    root = ElementTree.Element("testsuites", totals)
-    suite = ElementTree.SubElement(root, "testsuite", totals, name=printable(f"audit of {result.environment or result.server}"), timestamp=result.time[:-1])
-    for one in result.answers:
-        case = ElementTree.SubElement(suite, "testcase", classname=f"audit.{one['group'].lower()}", name=f"{one['number']:02} {one['item']}: {one['title']}")
-        said = (
-            f"{each['state']} ({each['age']}): {each['object']}: {each['text']}" + (f"; fix: {each['fix']}" if each["fix"] else "") for each in one["evidence"]
-        )
-        if one["state"] in tags:
-            inner = ElementTree.SubElement(case, tags[one["state"]][0], message=_xml(f"{_gist(one)}; fix: {one['fix']}"))
-        else:
-            inner = ElementTree.SubElement(case, "system-out")
-        inner.text = "\n".join(map(_xml, said))
-    ElementTree.indent(root)
-    return ElementTree.tostring(root, encoding="unicode", xml_declaration=True) + "\n"
+    cases = [_case(one) for one in result.answers]
+    totals = junit.totals(cases)
+    suite = {"name": printable(f"audit of {result.environment or result.server}"), "timestamp": result.time[:-1]}
+    return junit.text(totals, [(totals | suite, cases)], like_etree=True)
+
+
+def _case(one: dict[str, Any]) -> junit.Case:
+    named = {"classname": f"audit.{one['group'].lower()}", "name": f"{one['number']:02} {one['item']}: {one['title']}"}
+    said = []
+    for each in one["evidence"]:
+        fix = f"; fix: {each['fix']}" if each["fix"] else ""
+        said.append(_xml(f"{each['state']} ({each['age']}): {each['object']}: {each['text']}{fix}"))
+    if outcome := _OUTCOMES.get(one["state"]):
+        return junit.Case(named, "\n".join(said), outcome, {"message": _xml(f"{_gist(one)}; fix: {one['fix']}")})
+    return junit.Case(named, "\n".join(said))
 
 
 def _xml(text: str) -> str:
