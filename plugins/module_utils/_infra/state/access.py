@@ -29,33 +29,33 @@ class Written:
     changed: bool
 
 
-def write(home: StateBackend, path: Path, check_mode: bool) -> Written:
+def write(backend: StateBackend, path: Path, check_mode: bool) -> Written:
     """Raise ``Conflict`` rather than replace a file that has anything else, such as ~/.kube/config."""
-    context = f"slipway/{home.environment}"
-    if not home.kubeconfig.exists():
-        raise NotFound(f"there is no kubeconfig to write: the cluster of {home.environment} does not exist, or {home.kubeconfig} is missing")
+    context = f"slipway/{backend.environment}"
+    if not backend.kubeconfig.exists():
+        raise NotFound(f"there is no kubeconfig to write: the cluster of {backend.environment} does not exist, or {backend.kubeconfig} is missing")
     if path.exists() and not _is_ours(path, context):
         raise Conflict(f"{path} exists, and is not this environment's kubeconfig from an earlier run: name another file with -e path=")
-    cluster, user = _current(home.kubeconfig)
+    cluster, user = _current(backend.kubeconfig)
     files: dict[Path, tuple[bytes, int]] = {}
     arguments = (user.get("exec") or {}).get("args") or []
-    if arguments[:1] == [str(program_of(home.kubeconfig))]:  # so that it outlives the cache
-        files[program_of(path)] = (program_of(home.kubeconfig).read_bytes(), 0o700)
+    if arguments[:1] == [str(program_of(backend.kubeconfig))]:  # so that it outlives the cache
+        files[program_of(path)] = (program_of(backend.kubeconfig).read_bytes(), 0o700)
         arguments[0] = str(program_of(path))
     config = {
         "apiVersion": "v1",
         "kind": "Config",
         "clusters": [{"name": context, "cluster": cluster}],
         "users": [{"name": context, "user": user}],
-        "contexts": [{"name": context, "context": {"cluster": context, "user": context, "namespace": home.services_namespace}}],
+        "contexts": [{"name": context, "context": {"cluster": context, "user": context, "namespace": backend.services_namespace}}],
         "current-context": context,
     }
     files[path] = (yaml.safe_dump(json.loads(json.dumps(config, default=str)), sort_keys=False).encode(), 0o600)
     differ = [each for each, (content, mode) in files.items() if not each.exists() or (each.read_bytes(), each.stat().st_mode & 0o777) != (content, mode)]
     for each in () if check_mode else differ:
-        (_files.make_state_folder if each.parent == home.state_dir else _files.make_private_folder)(each.parent)
+        (_files.make_state_folder if each.parent == backend.state_dir else _files.make_private_folder)(each.parent)
         _files.write(each, *files[each])
-    return Written(str(path), context, home.services_namespace, bool(differ))
+    return Written(str(path), context, backend.services_namespace, bool(differ))
 
 
 def _read(path: Path) -> Any:

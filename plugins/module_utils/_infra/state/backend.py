@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import identity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import kubeconfig as eks_kubeconfig
@@ -39,10 +39,12 @@ class StateBackend:
 
     @classmethod
     def of(cls, option: Mapping[str, Any]) -> StateBackend:
+        if not option:
+            raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
         return cls(**{**option, "kubeconfig": Path(option["kubeconfig"]), "state_dir": Path(option["state_dir"])})
 
     def of_host(self) -> StateBackend:
-        """Return the home of the environment whose embedded cluster this one uses. The kubeconfig lies in its state folder."""
+        """Return the backend of the environment whose embedded cluster this one uses. The kubeconfig lies in its state folder."""
         return replace(self, environment=self.host, state_dir=self.kubeconfig.parent, services_namespace="", host="", lease="")
 
     def store(self) -> Store | None:

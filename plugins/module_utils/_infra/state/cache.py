@@ -49,29 +49,29 @@ class Synced:
     known: bool = False
 
 
-def fetch(home: StateBackend, store: Store) -> Synced:
+def fetch(backend: StateBackend, store: Store) -> Synced:
     """Bring the cache up to date, and write nothing to the cluster."""
-    return _sync(home, store, lambda _there: False)
+    return _sync(backend, store, lambda _there: False)
 
 
-def take_over(home: StateBackend, store: Store) -> Synced:
+def take_over(backend: StateBackend, store: Store) -> Synced:
     """Also store the units that the cluster lacks: an earlier release of Slipway kept them on one machine."""
-    return _sync(home, store, lambda there: there is None)
+    return _sync(backend, store, lambda there: there is None)
 
 
-def save(home: StateBackend, store: Store, results: Collection[str]) -> Synced:
+def save(backend: StateBackend, store: Store, results: Collection[str]) -> Synced:
     """Also store the units that this machine changed. ``results``: those that this run has just made, which are the newest in any case."""
-    return _sync(home, store, lambda _there: True, [f"results/{name}.json" for name in results])
+    return _sync(backend, store, lambda _there: True, [f"results/{name}.json" for name in results])
 
 
-def put(home: StateBackend, units: Mapping[str, bytes]) -> list[str]:
+def put(backend: StateBackend, units: Mapping[str, bytes]) -> list[str]:
     """Write saved documents into the cache, from which the run's next ``save`` stores them. Return warnings."""
-    mine, warnings = _units(home), []
+    mine, warnings = _units(backend), []
     for name, content in ((name, content) for name, content in units.items() if _UNIT.fullmatch(name)):
         here, there = mine.get(name, {}), _open(Document(GROUP, name, content, ""))
         if name == "tls" and here.get("tls/ca.key") not in (None, there.get("tls/ca.key")):
-            warnings.append(f"the saved CA replaces another one, which is now in {_put_aside(home, name, here)}")
-        _replace(home, here, there)
+            warnings.append(f"the saved CA replaces another one, which is now in {_put_aside(backend, name, here)}")
+        _replace(backend, here, there)
     return warnings
 
 
@@ -81,9 +81,9 @@ def results_in(units: Mapping[str, bytes]) -> dict[str, Any]:
     return {name: value for each in found for name, value in each.items()}
 
 
-def _sync(home: StateBackend, store: Store, stores: Callable[[Document | None], bool], newest: Collection[str] = ()) -> Synced:
+def _sync(backend: StateBackend, store: Store, stores: Callable[[Document | None], bool], newest: Collection[str] = ()) -> Synced:
     documents = {each.name: each for each in store.read(GROUP) if _UNIT.fullmatch(each.name)}
-    mine, before = _units(home), _agreed(home)
+    mine, before = _units(backend), _agreed(backend)
     agreed, done = dict(before), Synced(known=bool(documents))
     for name in sorted(mine.keys() | documents.keys()):
         here, document = mine.get(name, {}), documents.get(name)
@@ -98,20 +98,20 @@ def _sync(home: StateBackend, store: Store, stores: Callable[[Document | None], 
                 done.stored.append(name)
         else:
             if name in _FOLDERS and not only_lacks and before.get(name) != _digest(here):
-                done.warnings.append(f"the cluster has other files for {home.state_dir / name}; this machine's are now in {_put_aside(home, name, here)}")
-            _replace(home, here, there)
+                done.warnings.append(f"the cluster has other files for {backend.state_dir / name}; this machine's are now in {_put_aside(backend, name, here)}")
+            _replace(backend, here, there)
             agreed[name] = _digest(there)
             done.fetched.append(name)
     # A run that only reads leaves a folder that is up to date as it is.
     if agreed != before and (done.fetched or stores(None)):
-        _files.write(home.state_dir / "shared.json", json.dumps(agreed, indent=1, sort_keys=True) + "\n")
+        _files.write(backend.state_dir / "shared.json", json.dumps(agreed, indent=1, sort_keys=True) + "\n")
     return done
 
 
-def _units(home: StateBackend) -> dict[str, Unit]:
+def _units(backend: StateBackend) -> dict[str, Unit]:
     """Read the units of this machine. A damaged result counts as missing."""
-    root, units = home.state_dir, {}
-    places = sorted(((path.rstrip("/"), name) for name, path in _places(home).items() if path.startswith("/") and path != "/"), reverse=True)
+    root, units = backend.state_dir, {}
+    places = sorted(((path.rstrip("/"), name) for name, path in _places(backend).items() if path.startswith("/") and path != "/"), reverse=True)
     for path in root.glob("results/*.json"):
         try:
             value = read_json_file(path, KEPT)
@@ -141,32 +141,32 @@ def _open(document: Document) -> Unit:
     return files
 
 
-def _replace(home: StateBackend, here: Unit, there: Unit) -> None:
-    _files.make_state_folder(home.state_dir)
-    places = _places(home)
+def _replace(backend: StateBackend, here: Unit, there: Unit) -> None:
+    _files.make_state_folder(backend.state_dir)
+    places = _places(backend)
     for name, file in there.items():
-        path = home.state_dir / name
+        path = backend.state_dir / name
         _files.make_private_folder(path.parent)
         if "value" in file:
             _files.write(path, json.dumps(_texts(file["value"], lambda text: _local(text, places)), indent=4, sort_keys=True) + "\n")
         elif file != here.get(name):
             _files.write(path, base64.b64decode(file["content"]), file["mode"] & 0o644)
     for name in here.keys() - there.keys():
-        (home.state_dir / name).unlink(missing_ok=True)
+        (backend.state_dir / name).unlink(missing_ok=True)
 
 
-def _put_aside(home: StateBackend, name: str, unit: Unit) -> Path:
-    folder = home.state_dir / f"{name}.replaced-{_digest(unit)[:8]}"
+def _put_aside(backend: StateBackend, name: str, unit: Unit) -> Path:
+    folder = backend.state_dir / f"{name}.replaced-{_digest(unit)[:8]}"
     for each in unit:
         copy = folder / Path(each).relative_to(name)
         _files.make_private_folder(copy.parent)
-        shutil.copy2(home.state_dir / each, copy)
+        shutil.copy2(backend.state_dir / each, copy)
     return folder
 
 
-def _agreed(home: StateBackend) -> dict[str, str]:
+def _agreed(backend: StateBackend) -> dict[str, str]:
     try:
-        return dict(read_json_file(home.state_dir / "shared.json", KEPT))
+        return dict(read_json_file(backend.state_dir / "shared.json", KEPT))
     except (OSError, ValueError, TypeError):
         return {}
 
@@ -178,8 +178,8 @@ def _digest(unit: Unit) -> str:
 # -- Results name files, whose paths differ between machines. The cluster has them as <setting>/rest.
 
 
-def _places(home: StateBackend) -> Mapping[str, str]:
-    return {**home.paths, "slipway_state_dir": str(home.state_dir)}
+def _places(backend: StateBackend) -> Mapping[str, str]:
+    return {**backend.paths, "slipway_state_dir": str(backend.state_dir)}
 
 
 def _portable(text: str, places: list[tuple[str, str]]) -> str:

@@ -25,47 +25,47 @@ class Fetched:
     asleep: str = ""
 
 
-def fetch(home: StateBackend) -> Fetched:
+def fetch(backend: StateBackend) -> Fetched:
     """Bring the cache up to date. A cluster that can't be asked is no error yet: the run may repair it, or not need it."""
     try:
-        home.find()
-        elsewhere = home.elsewhere()
+        backend.find()
+        elsewhere = backend.elsewhere()
     except LeaseLost:
         raise
     except SlipwayError as error:
-        return _out_of_reach(home, error)
+        return _out_of_reach(backend, error)
     try:
-        store = home.store()
+        store = backend.store()
         if store is None:
             return Fetched(elsewhere=elsewhere)
-        if home.host:
-            cache.fetch(home.of_host(), home.of_host().store() or store)
-        synced, asleep = cache.fetch(home, store), sleep_record.read(store).told
-        released = not synced.known and home.services_namespace and history.names(store.client, home.services_namespace)
+        if backend.host:
+            cache.fetch(backend.of_host(), backend.of_host().store() or store)
+        synced, asleep = cache.fetch(backend, store), sleep_record.read(store).told
+        released = not synced.known and backend.services_namespace and history.names(store.client, backend.services_namespace)
     except (Unreachable, Denied, InvalidInput) as error:
-        return _out_of_reach(home, error, elsewhere)
+        return _out_of_reach(backend, error, elsewhere)
     earlier = (
-        f"environment {home.environment} runs, but an earlier release of Slipway kept its results on the machine that made it: "
+        f"environment {backend.environment} runs, but an earlier release of Slipway kept its results on the machine that made it: "
         "run playbooks/rollout.yml there once with this release, which stores them in the cluster"
     )
     return Fetched(earlier if released else "", tuple(synced.warnings), elsewhere, asleep)
 
 
-def save(home: StateBackend, results: Collection[str]) -> tuple[str, ...]:
+def save(backend: StateBackend, results: Collection[str]) -> tuple[str, ...]:
     """Store this machine's changes, and return warnings. Only a run without the Lease goes on if that fails; the next run here repeats it."""
     try:
-        store = home.store()
-        return tuple(cache.save(home, store, results).warnings) if store else ()
+        store = backend.store()
+        return tuple(cache.save(backend, store, results).warnings) if store else ()
     except (Unreachable, Denied, InvalidInput, Conflict) as error:
         if fence.RUN.news():
             raise
-        alone = f"only this machine has the new results of {home.environment}, until a later run stores them: {error.message}"
-        return () if home.provider == "kind" else (alone,)
+        alone = f"only this machine has the new results of {backend.environment}, until a later run stores them: {error.message}"
+        return () if backend.provider == "kind" else (alone,)
 
 
-def forget(home: StateBackend) -> list[str]:
+def forget(backend: StateBackend) -> list[str]:
     """Remove the documents of an environment that is torn down, and return their names."""
-    store = home.store()
+    store = backend.store()
     if store is None:
         return []
     gone = [each for each in store.read() if each.group not in _OUTLIVE_TEARDOWN]
@@ -73,8 +73,8 @@ def forget(home: StateBackend) -> list[str]:
     return [each.name for each in gone]
 
 
-def _out_of_reach(home: StateBackend, error: SlipwayError, elsewhere: str = "") -> Fetched:
-    unknown = f"the results of {home.environment} can't be read from its cluster: {error.message}"
+def _out_of_reach(backend: StateBackend, error: SlipwayError, elsewhere: str = "") -> Fetched:
+    unknown = f"the results of {backend.environment} can't be read from its cluster: {error.message}"
     # An embedded cluster stops with its machine, and the next run starts it.
-    cached = home.provider != "kind" and any(home.state_dir.glob("results/*.json"))
+    cached = backend.provider != "kind" and any(backend.state_dir.glob("results/*.json"))
     return Fetched(unknown, (f"{unknown}; this machine's copy is used, which may be outdated",) if cached else (), elsewhere)

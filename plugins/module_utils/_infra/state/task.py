@@ -50,7 +50,7 @@ class Consented:
 
 
 def lease(params: dict[str, Any], check_mode: bool, progress: Progress) -> Held:
-    home, fence = _home(params), _fence.RUN
+    backend, fence = StateBackend.of(params["home"]), _fence.RUN
     if params["state"] == "released":
         if fence.news():
             fence.give_up()
@@ -58,25 +58,25 @@ def lease(params: dict[str, Any], check_mode: bool, progress: Progress) -> Held:
     if fence.news() and not check_mode:
         return Held(held=True)
     try:
-        store = home.store()
+        store = backend.store()
         if store is None:
             return Held()
-        return _look(home, store, progress) if check_mode else _hold(home, store, params, fence, progress)
+        return _look(backend, store, progress) if check_mode else _hold(backend, store, params, fence, progress)
     except (Unreachable, Denied, InvalidInput) as error:
         if params["required"] or fence.news():
-            raise type(error)(f"the Lease of {home.environment} can't be taken, so nothing was changed: {error.message}", **error.facts) from None
+            raise type(error)(f"the Lease of {backend.environment} can't be taken, so nothing was changed: {error.message}", **error.facts) from None
         return Held()
 
 
 def kubeconfig(params: dict[str, Any], check_mode: bool, progress: Progress) -> access.Written:
-    home = _home(params)
-    home.find()
-    return access.write(home, Path(params["path"]).absolute(), check_mode)
+    backend = StateBackend.of(params["home"])
+    backend.find()
+    return access.write(backend, Path(params["path"]).absolute(), check_mode)
 
 
 def consent(params: dict[str, Any], check_mode: bool, progress: Progress) -> Consented:
-    home = _home(params)
-    change = Change(home.environment, Path(params["policy"]), printable(params["change"]), bool(params.get("always")))
+    backend = StateBackend.of(params["home"])
+    change = Change(backend.environment, Path(params["policy"]), printable(params["change"]), bool(params.get("always")))
     if not (change.guarded or change.always):
         return Consented()
     if check_mode:
@@ -84,7 +84,7 @@ def consent(params: dict[str, Any], check_mode: bool, progress: Progress) -> Con
     change.check(params["answer"])
     if not change.guarded or params.get("record") is False:
         return Consented(change.question)
-    return Consented(change.question, confirmation.record(home.store(), home.environment, change.action, caller(params["by"]), Clock().now()))
+    return Consented(change.question, confirmation.record(backend.store(), backend.environment, change.action, caller(params["by"]), Clock().now()))
 
 
 def caller(by: str = "") -> str:
@@ -92,48 +92,42 @@ def caller(by: str = "") -> str:
     return f"{by or _user()} ({_place(os.environ)})"
 
 
-def _home(params: Mapping[str, Any]) -> StateBackend:
-    if not params["home"]:
-        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
-    return StateBackend.of(params["home"])
-
-
-def _lease(home: StateBackend, store: Store | None) -> leases.Lease:
+def _lease(backend: StateBackend, store: Store | None) -> leases.Lease:
     if store is None:
-        raise Unreachable(f"{home.kubeconfig} is missing")
-    return leases.Lease(store.client, home.namespace, f"slipway-{home.lease or home.environment}", Clock())
+        raise Unreachable(f"{backend.kubeconfig} is missing")
+    return leases.Lease(store.client, backend.namespace, f"slipway-{backend.lease or backend.environment}", Clock())
 
 
-def changing(home: StateBackend, store: Store | None) -> str:
+def changing(backend: StateBackend, store: Store | None) -> str:
     """Describe the run that has the Lease now; "" if none has."""
-    found = _lease(home, store)
+    found = _lease(backend, store)
     seen = found.read()
     return leases.describe(seen) if seen and leases.holder(seen) and not leases.expired(seen, found.clock.now()) else ""
 
 
-def _look(home: StateBackend, store: Store, progress: Progress) -> Held:
+def _look(backend: StateBackend, store: Store, progress: Progress) -> Held:
     lines = confirmation.recorded(store)[-_SHOWN_CHANGES:] + leases.takeovers(store)[-_SHOWN_TAKEOVERS:]
-    if run := changing(home, store):
+    if run := changing(backend, store):
         lines.append(f"a run is changing the environment, and has its Lease: {run}")
     for line in lines:
         progress(line)
     return Held(lines=lines)
 
 
-def _hold(home: StateBackend, store: Store, params: Mapping[str, Any], fence: Fence, progress: Progress) -> Held:
-    wanted = _lease(home, store)
-    run = leases.Run(secrets.token_hex(8), caller(params["by"]), f"{params['purpose'] or 'a run'} in {home.environment}")
+def _hold(backend: StateBackend, store: Store, params: Mapping[str, Any], fence: Fence, progress: Progress) -> Held:
+    wanted = _lease(backend, store)
+    run = leases.Run(secrets.token_hex(8), caller(params["by"]), f"{params['purpose'] or 'a run'} in {backend.environment}")
     taken = ""
     if params["take_over"]:
         taken = leases.take_over(wanted, run, store, progress)
     else:
         leases.take(wanted, run, params["wait"], progress)
-    keeps = keeper.Keeper(wanted, lambda: _lease(home, home.store()), run, fence)
+    keeps = keeper.Keeper(wanted, lambda: _lease(backend, backend.store()), run, fence)
     keeps.renew()
     # The parent of this worker is ansible-playbook.
     keeper.start(keeps, os.getppid(), fence)
     store.client.until = None
-    synced = cache.take_over(home, store)
+    synced = cache.take_over(backend, store)
     return Held(True, bool(synced.fetched), [taken] if taken else [], synced.warnings, sleep_record.read(store).told)
 
 

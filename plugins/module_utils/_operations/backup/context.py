@@ -19,7 +19,7 @@ OPTION: dict[str, Any] = {"site": {"type": "dict", "required": True}}
 """The lookup ``site`` returns it. Documented in the fragment ``site``."""
 
 
-def site_of(option: Mapping[str, Any], progress: Progress, with_store: bool = True, check_mode: bool = False) -> BackupContext:
+def context_of(option: Mapping[str, Any], progress: Progress, with_store: bool = True, check_mode: bool = False) -> BackupContext:
     """Raise if backups are off, or their store can't be used. Without ``with_store``, only the steps beside the live data work."""
     store = opened(Given.of(option["backups"]), progress, check_mode) if with_store else None
     if store and option.get("history"):

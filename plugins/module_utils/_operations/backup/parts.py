@@ -197,21 +197,21 @@ class Kind(Protocol):
         """Delete a copy, if it exists, and all that ``restore`` made for it."""
 
 
-def kind_of(name: str, site: BackupContext) -> Kind:
+def kind_of(name: str, context: BackupContext) -> Kind:
     module, _, attribute = KINDS[name].partition(":")
-    kind: Kind = getattr(importlib.import_module(f"{__package__}.{module}"), attribute)(site)
+    kind: Kind = getattr(importlib.import_module(f"{__package__}.{module}"), attribute)(context)
     return kind
 
 
-def by_kind(parts: Iterable[Part], site: BackupContext) -> list[tuple[Kind, list[Part]]]:
+def by_kind(parts: Iterable[Part], context: BackupContext) -> list[tuple[Kind, list[Part]]]:
     """Group the parts that are saved, in the order of ``KINDS``."""
     saved = [part for part in parts if not part.dispensable]
-    return [(kind_of(name, site), same) for name in KINDS if (same := [part for part in saved if part.kind == name])]
+    return [(kind_of(name, context), same) for name in KINDS if (same := [part for part in saved if part.kind == name])]
 
 
-def kept_of(parts: Iterable[Part], site: BackupContext) -> dict[str, Kept]:
+def kept_of(parts: Iterable[Part], context: BackupContext) -> dict[str, Kept]:
     """Ask the store about each part that is saved, by its name."""
-    return {part.name: kept for kind, same in by_kind(parts, site) for part, kept in zip(same, kind.kept(same), strict=True)}
+    return {part.name: kept for kind, same in by_kind(parts, context) for part, kept in zip(same, kind.kept(same), strict=True)}
 
 
 def differences(one: Fingerprint, other: Fingerprint) -> dict[str, tuple[Item | None, Item | None]]:

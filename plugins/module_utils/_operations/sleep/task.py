@@ -41,18 +41,16 @@ class Result:
 
 
 def environment_sleep(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    if not params["home"]:
-        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
+    backend, step = StateBackend.of(params["home"]), params["step"]
     if params["deadline"] < 0:
         raise InvalidInput(f"deadline is {params['deadline']}: write the seconds to wait for running jobs, such as 600")
-    home, step = StateBackend.of(params["home"]), params["step"]
-    sleeper = _sleeper(home, params, progress)
+    sleeper = _sleeper(backend, params, progress)
     night, due = nights.read(sleeper.store), ""
     if step == "look":
         due, reason = timetable.due(Setting.read(params["setting"]), night, sleeper.clock.now())
-        progress(f"{home.environment} {reason}")
+        progress(f"{backend.environment} {reason}")
     elif step == "begin":
-        night = _begin(home, sleeper, params, check_mode)
+        night = _begin(backend, sleeper, params, check_mode)
     elif check_mode:
         sleeper.done.extend(map(steps.started, night.switches if step == "start" else ()))
     else:
@@ -60,24 +58,24 @@ def environment_sleep(params: dict[str, Any], check_mode: bool, progress: Progre
         {**stops, "start_databases": sleeper.start_databases, "start": sleeper.start, "end": sleeper.end}[step]()
     for line in sleeper.done:
         progress(printable(f"would change {line}" if check_mode else line))
-    stated = _stated(home.environment, night, sleeper.clock.now() if step == "start" else None) if step in ("begin", "start") else []
+    stated = _stated(backend.environment, night, sleeper.clock.now() if step == "start" else None) if step in ("begin", "start") else []
     phase = night.phase if check_mode else nights.read(sleeper.store).phase
     return Result(phase, due, stated, sleeper.done, sleeper.problems, [*sleeper.warnings, *filter(None, params["notes"])])
 
 
-def _sleeper(home: StateBackend, params: Mapping[str, Any], progress: Progress) -> Sleeper:
-    store = home.store()
+def _sleeper(backend: StateBackend, params: Mapping[str, Any], progress: Progress) -> Sleeper:
+    store = backend.store()
     if store is None:
-        raise Unreachable(f"{home.kubeconfig} is missing: does the environment {home.environment} exist?")
-    scope = switches.Scope(home.services_namespace, params["servers"], params["drill"], params["puller"], params["addons"])
-    alarms = Alarms(Aws(Access(home.aws["region"], home.aws["profile"]), progress), params["alarms"]) if params["alarms"] else None
+        raise Unreachable(f"{backend.kubeconfig} is missing: does the environment {backend.environment} exist?")
+    scope = switches.Scope(backend.services_namespace, params["servers"], params["drill"], params["puller"], params["addons"])
+    alarms = Alarms(Aws(Access(backend.aws["region"], backend.aws["profile"]), progress), params["alarms"]) if params["alarms"] else None
     return Sleeper(store, scope, progress, alarms)
 
 
-def _begin(home: StateBackend, sleeper: Sleeper, params: Mapping[str, Any], check_mode: bool) -> Night:
-    Setting.read(params["setting"]).check_allowed(home.environment)
-    namespace, registries = home.services_namespace, tuple(f"{each}/" for each in params["registries"] if each)
-    services = running.read({"kubeconfig": str(home.kubeconfig), "name": namespace, "namespace": namespace}).services
+def _begin(backend: StateBackend, sleeper: Sleeper, params: Mapping[str, Any], check_mode: bool) -> Night:
+    Setting.read(params["setting"]).check_allowed(backend.environment)
+    namespace, registries = backend.services_namespace, tuple(f"{each}/" for each in params["registries"] if each)
+    services = running.read({"kubeconfig": str(backend.kubeconfig), "name": namespace, "namespace": namespace}).services
     images = sorted({str(each["image"]) for each in services.values() if each["digest"] and str(each["image"]).startswith(registries)})
     planned = sleeper.planned(caller(params["by"]), images)
     if check_mode:

@@ -14,9 +14,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres.server import SECONDS
 
 
-def carry(origin: BackupContext, site: BackupContext, step: Step, label: str) -> None:
-    for warning in copy(_server(origin), _server(site), step, label):
-        site.progress(warning)
+def carry(origin: BackupContext, context: BackupContext, step: Step, label: str) -> None:
+    for warning in copy(_server(origin), _server(context), step, label):
+        context.progress(warning)
 
 
 def copy(theirs: Databases, ours: Databases, step: Step, label: str) -> list[str]:
@@ -32,9 +32,9 @@ def copy(theirs: Databases, ours: Databases, step: Step, label: str) -> list[str
     return warnings
 
 
-def _server(site: BackupContext) -> Databases:
-    given = site.results["postgres"]["psql"]
+def _server(context: BackupContext) -> Databases:
+    given = context.results["postgres"]["psql"]
     administrator = given.get("administrator") and {"port": connection.ADMINISTRATOR["port"]["default"], **given["administrator"]}
-    _, psql = connection.reach(connection.way({**site.params, **given, "administrator": administrator}), dry_run=False)
+    _, psql = connection.reach(connection.way({**context.params, **given, "administrator": administrator}), dry_run=False)
     assert psql
-    return Databases.in_pod(replace(psql, seconds=SECONDS), site.progress)
+    return Databases.in_pod(replace(psql, seconds=SECONDS), context.progress)

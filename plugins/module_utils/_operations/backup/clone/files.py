@@ -21,8 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 _CARRY = ("python3", "-B", "-m", program.__name__)
 
 
-def carry(origin: BackupContext, site: BackupContext, step: Step, label: str) -> None:
-    (theirs, _), (ours, live) = _opened(origin, step.source), _opened(site, step.part)
+def carry(origin: BackupContext, context: BackupContext, step: Step, label: str) -> None:
+    (theirs, _), (ours, live) = _opened(origin, step.source), _opened(context, step.part)
     exchange.begin_copy(ours.jobs.client, step.part, label, step.part.namespace, claims.shape(live)["spec"])
     with ours.jobs.holding(step.part, ours.on_copy(step.part, label, step.part.namespace, {}), label) as target:
         with (
@@ -35,11 +35,11 @@ def carry(origin: BackupContext, site: BackupContext, step: Step, label: str) ->
     exchange.end_copy(ours.jobs.client, step.part, label, step.part.namespace, {})
 
 
-def _opened(site: BackupContext, part: Part) -> tuple[Volume, Object]:
-    kind = kind_of(part.kind, site)
+def _opened(context: BackupContext, part: Part) -> tuple[Volume, Object]:
+    kind = kind_of(part.kind, context)
     assert isinstance(kind, Volume)
     if not (claim := kind.jobs.client.get(CLAIM, part.namespace, part.claim)):
-        raise NotFound(f"{site.environment} has no claim {part.namespace}/{part.claim}: run site.yml there, or name {part.name} in slipway_clone.leave")
+        raise NotFound(f"{context.environment} has no claim {part.namespace}/{part.claim}: run site.yml there, or name {part.name} in slipway_clone.leave")
     return kind, claim
 
 

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import databases, files, plan, source
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
@@ -24,15 +24,15 @@ _CARRIERS: Mapping[str, Callable[[BackupContext, BackupContext, plan.Step, str],
 
 
 def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -> Prepared:
-    site, name, project_dir = site_of(params["site"], progress, with_store=False), params["source"], Path(params["project_dir"])
-    plan.check_allowed(site.environment, name, params["settings"])
-    swaps, asked = Swaps.of(site), {"from": name, "service": params["service"], "resource": params["resource"]}
+    context, name, project_dir = context_of(params["site"], progress, with_store=False), params["source"], Path(params["project_dir"])
+    plan.check_allowed(context.environment, name, params["settings"])
+    swaps, asked = Swaps.of(context), {"from": name, "service": params["service"], "resource": params["resource"]}
     if begun := swaps.interrupted(PLAYBOOK, asked):
         progress(f"An earlier run began to {begun.action}; this run finishes that")
         return Prepared(begun.action, begun.name)
-    parts = declared(site.results)
+    parts = declared(context.results)
     scripts, wanted = plan.masks(params["settings"], parts, project_dir), chosen(parts, params["service"], params["resource"])
-    origin = source.reach(name, project_dir, site, {"backup", "registry", *(part.role for part in parts)})
+    origin = source.reach(name, project_dir, context, {"backup", "registry", *(part.role for part in parts)})
     steps, lines = plan.steps(wanted, declared(origin.results), scripts, params["settings"]["leave"])
     if not steps:
         raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))
@@ -44,5 +44,5 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
     with swaps.preparing([step.part for step in steps], action, PLAYBOOK, asked) as swap:
         for step in steps:
             with Ticker(progress).during(f"Copying {step.part.name} from {name}"):
-                _CARRIERS.get(plan.family(step.part), files.carry)(origin, site, step, swap.label)
+                _CARRIERS.get(plan.family(step.part), files.carry)(origin, context, step, swap.label)
     return Prepared(action, swap.name)

@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.task import changing
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox, services
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.data import Data
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.outcome import ENVIRONMENT, Measured, Outcome, shared_fate
@@ -51,20 +51,21 @@ class Result:
 
 def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
     params = plain(params, "options")
-    given, site = Given.of(params["site"]["backups"]), site_of(params["site"], progress, with_store=False)
+    given, context = Given.of(params["site"]["backups"]), context_of(params["site"], progress, with_store=False)
+    backend = StateBackend.of(params["home"])
     _check(params)
-    outcome = Outcome(given.environment, "person" if given.key else "environment", site.clock, site.clock.now())
-    outcome.parts = [Measured(part) for _, same in by_kind(declared(site.results), site) for part in same]
-    client = Client(connect(site.kubeconfig))
-    site = replace(site, store=_store(given, outcome, progress))
-    secrets = _look(client, site, params, outcome)
+    outcome = Outcome(given.environment, "person" if given.key else "environment", context.clock, context.clock.now())
+    outcome.parts = [Measured(part) for _, same in by_kind(declared(context.results), context) for part in same]
+    client = Client(connect(context.kubeconfig))
+    context = replace(context, store=_store(given, outcome, progress))
+    secrets = _look(client, context, backend, params, outcome)
     if check_mode:
         progress(f"Would restore {', '.join(each.part.name for each in outcome.parts) or 'nothing'} into the namespace {params['namespace']}")
         outcome.check_known()
         return Result({}, [], outcome.report(), outcome.warnings())
-    if site.store and outcome.parts:
-        with sandbox.opened(client, Kubectl.find(site.kubeconfig, params["namespace"], progress), site.clock, progress) as box:
-            Drill(site, box, outcome, secrets).run(given.settings.skip_start, params["timeout"])
+    if context.store and outcome.parts:
+        with sandbox.opened(client, Kubectl.find(context.kubeconfig, params["namespace"], progress), context.clock, progress) as box:
+            Drill(context, box, outcome, secrets).run(given.settings.skip_start, params["timeout"])
     outcome.judge(given.settings.objectives)
     for line in (lines := outcome.table()):
         progress(line)
@@ -73,8 +74,6 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
 
 
 def _check(params: Mapping[str, Any]) -> None:
-    if not params["home"]:
-        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
     if params["site"]["history"]:
         raise InvalidInput("a drill compares the backups with the live data, so it reads only the current history: leave out history")
     if params["timeout"] < 1:
@@ -96,39 +95,39 @@ def _store(given: Given, outcome: Outcome, progress: Progress) -> Store | None:
     return store
 
 
-def _look(client: Client, site: BackupContext, params: Mapping[str, Any], outcome: Outcome) -> services.Saved:
+def _look(client: Client, context: BackupContext, backend: StateBackend, params: Mapping[str, Any], outcome: Outcome) -> services.Saved:
     """Check that the backups leave out no claim and no secret, and return the saved secrets."""
     secrets: services.Saved = {}
-    home, parts = StateBackend.of(params["home"]), declared(site.results)
-    before = changing(home, home.store())
-    guests = [each["name"] for each in site.results.get("guests", {}).get("environments", ())]
-    unknown = claims.undeclared(client, parts, searched(home, [*params["own_namespaces"], *(part.namespace for part in parts)], client, guests))
+    parts = declared(context.results)
+    before = changing(backend, backend.store())
+    guests = [each["name"] for each in context.results.get("guests", {}).get("environments", ())]
+    unknown = claims.undeclared(client, parts, searched(backend, [*params["own_namespaces"], *(part.namespace for part in parts)], client, guests))
     step = f"list it in {NAME}.claims, as saved or as dispensable, and run site.yml"
     outcome.note(ENVIRONMENT, "claims", [f"nobody saves the claim {_named(unknown)}: {step}"] if unknown else [])
-    if site.params.get("rds_name") and "backups" not in site.results.get("postgres", {}):  # RDS has no claim that would show this
+    if context.params.get("rds_name") and "backups" not in context.results.get("postgres", {}):  # RDS has no claim that would show this
         outcome.note(ENVIRONMENT, "databases", ["the role postgres has not declared the databases of RDS yet, so none was restored: run site.yml"])
     missing: list[str] = []
-    if site.store:
+    if context.store:
         with outcome.checking("secrets", ENVIRONMENT):
             with outcome.recovering():
-                secrets = saved.newest(site.store).mounted()
-            missing = services.unsaved(client, site.params["services_namespace"], secrets)
+                secrets = saved.newest(context.store).mounted()
+            missing = services.unsaved(client, context.params["services_namespace"], secrets)
             outcome.note(ENVIRONMENT, "secrets", [f"the store lacks today's value of the secret {_named(missing)}: run backup.yml"] if missing else [])
     # A run declares its claims and saves its secrets at its end.
-    if (unknown or missing) and (run := before or changing(home, home.store())):
+    if (unknown or missing) and (run := before or changing(backend, backend.store())):
         raise Busy(f"another run is changing the environment, and has not saved it yet: {run}\n  Repeat the drill when that run has ended", **NOT_YET)
     return secrets
 
 
-def searched(home: StateBackend, own: Sequence[str], client: Client, known: Collection[str] = ()) -> list[str]:
+def searched(backend: StateBackend, own: Sequence[str], client: Client, known: Collection[str] = ()) -> list[str]:
     """Return the namespaces whose claims must be declared. In a cluster that the environment has made, those are all except the ones of its guests.
 
     ``known``: guests that may have no release yet, which would label their namespace.
     """
-    found = {home.services_namespace, *own}
-    if home.provider != "existing" and home.lease in ("", home.environment) and not home.host:
+    found = {backend.services_namespace, *own}
+    if backend.provider != "existing" and backend.lease in ("", backend.environment) and not backend.host:
         every = {each["metadata"]["name"]: claims.labels_of(each).get(_ENVIRONMENT, "") for each in client.find(NAMESPACE)}
-        guests = {*every.values(), *known} - {"", home.environment}
+        guests = {*every.values(), *known} - {"", backend.environment}
         found |= {name for name, owner in every.items() if owner not in guests and not name.endswith(tuple(f"-{guest}" for guest in guests))}
     return sorted(found - {""})
 
@@ -141,25 +140,25 @@ def _named(names: Sequence[str]) -> str:
 class Drill:
     """The steps inside the namespace."""
 
-    site: BackupContext
+    context: BackupContext
     box: Sandbox
     outcome: Outcome
     secrets: services.Saved
 
     def run(self, skips: Sequence[str], seconds: int) -> None:
-        outcome, tools = self.outcome, self.site.results.get("postgres", {}).get("psql", {})
+        outcome, tools = self.outcome, self.context.results.get("postgres", {}).get("psql", {})
         users = {name for each in outcome.parts for name in each.part.services}
         skips = sorted(users) if "*" in skips else skips
         with outcome.checking("drill", ENVIRONMENT), ExitStack() as made:
-            released = services.read(self.box.client, self.site.params["services_namespace"], users, skips)
+            released = services.read(self.box.client, self.context.params["services_namespace"], users, skips)
             fence = services.fence(self.box, tools.get("namespace", ""), tools.get("pod", ""))
-            data = Data(outcome, self.box.namespace, Ticker(self.site.progress), made)
-            for kind, same in by_kind([each.part for each in outcome.parts], self.site):
+            data = Data(outcome, self.box.namespace, Ticker(self.context.progress), made)
+            for kind, same in by_kind([each.part for each in outcome.parts], self.context):
                 data.prove(kind, [each for each in outcome.parts if each.part in same])
             made.callback(self.box.stop)
             (fence,) = self.box.run([fence], seconds)
             self._log_in(data.copies)
-            idle = users.intersection(self.site.results.get("release", {}).get("services", ())) - {each.name for each in released.services}
+            idle = users.intersection(self.context.results.get("release", {}).get("services", ())) - {each.name for each in released.services}
             for name in sorted(idle):
                 why = f"{NAME}.drill.skip_start names it" if name in skips else "it has no web process"
                 outcome.note(_subject(name), "start", [f"it was not started on the copies, because {why}"], Verdict.NOT_YET)
@@ -168,9 +167,9 @@ class Drill:
                 self._start(released, data.copies, fence, seconds)
 
     def _log_in(self, copies: Mapping[Part, Copy]) -> None:
-        run = execute.connect(self.site.kubeconfig)
+        run = execute.connect(self.context.kubeconfig)
         for part, copy in copies.items():
-            binding = self.secrets.get((self.site.params["services_namespace"], part.name), {})
+            binding = self.secrets.get((self.context.params["services_namespace"], part.name), {})
             if binding.get("type") == b"postgresql":
                 with self.outcome.checking("login", part.name):
                     services.log_in(run, self.box.namespace, copy.access, binding)

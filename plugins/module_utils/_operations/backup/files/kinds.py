@@ -42,8 +42,8 @@ class Volume:
     stops_services = True
     method = "files"
 
-    def __init__(self, site: BackupContext) -> None:
-        self.site, self.jobs = site, Jobs(site)
+    def __init__(self, context: BackupContext) -> None:
+        self.context, self.jobs = context, Jobs(context)
 
     def source(self, part: Part) -> Source:
         """Describe the live data. The claim may be absent: then its CronJob can't succeed, which raises an alert."""
@@ -143,13 +143,13 @@ class Volume:
             raise NotFound(f"the claim {part.namespace}/{part.claim} does not exist, and the point does not know its size: create the claim, and try again")
         spec = dict(shape["spec"])
         if not live and spec.get("storageClassName") and not client.get(_CLASS, None, spec["storageClassName"]):
-            self.site.progress(f"this cluster has no StorageClass {spec.pop('storageClassName')}, so {part.name} gets the default one")
+            self.context.progress(f"this cluster has no StorageClass {spec.pop('storageClassName')}, so {part.name} gets the default one")
         ensure_namespace(client, namespace, {})  # a rebuild restores the claims of a chart before that is installed
         self.discard(part, Copy(label, elsewhere))
         exchange.begin_copy(client, part, label, namespace, spec)
         found = self.jobs.fetch(part, self.on_copy(part, label, namespace, saved["identity"]), point, label, namespace)
         if record["moving"]:
-            self.site.progress(f"{part.name}: {record['moving']} files changed while they were saved; they are restored, but not compared")
+            self.context.progress(f"{part.name}: {record['moving']} files changed while they were saved; they are restored, but not compared")
         restored = {"at": point.at.isoformat(), **saved, **(found if len(json.dumps(found)) < _ANNOTATION else {"damage": found["damage"]})}
         return _copy(exchange.end_copy(client, part, label, namespace, {_RESTORED: json.dumps(restored)}), elsewhere)
 

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import CRON_JOB
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import short
@@ -53,8 +53,8 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         entries, warnings = _entries(client, given.settings.claims, results)
         results[OF_USERS] = {"image": params["image"], "backups": entries}
         if params["image"]:
-            site = replace(site_of(option | {"history": ""}, progress, check_mode=check_mode), results=results)
-            for kind, parts in by_kind(declared(results), site):
+            context = replace(context_of(option | {"history": ""}, progress, check_mode=check_mode), results=results)
+            for kind, parts in by_kind(declared(results), context):
                 more, changed = kind.scheduled(parts, check_mode) if hasattr(kind, "scheduled") else ([], False)
                 objects, granted = objects + more, granted or changed
     if not objects and not client.get(NAMESPACE, None, params["namespace"]):

@@ -32,8 +32,8 @@ _SAVE_SECONDS, _LIST_SECONDS = 180, 20
 class Postgres:
     stops_services = False
 
-    def __init__(self, site: BackupContext) -> None:
-        self._site, self._result, self._ticker = site, site.results["postgres"], Ticker(site.progress)
+    def __init__(self, context: BackupContext) -> None:
+        self._context, self._result, self._ticker = context, context.results["postgres"], Ticker(context.progress)
         self._namespace: str = self._result["namespace"]
 
     def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
@@ -56,12 +56,12 @@ class Postgres:
 
     def kept(self, parts: Sequence[Part], *, flush: bool = True) -> list[Kept]:
         pod, end = self._pod(), None
-        asks = server.serves(pod) and server.history(pod) == self._site.store.history
+        asks = server.serves(pod) and server.history(pod) == self._context.store.history
         if asks and flush:
             try:
                 self._live.flush(_LIST_SECONDS)
             except CommandFailed as error:
-                self._site.progress(error.message)
+                self._context.progress(error.message)
         found = self._catalog()
         if asks and found.backups:
             with suppress(CommandFailed):
@@ -142,13 +142,13 @@ class Postgres:
             raise Conflict(f"a copy of {database} {room}: enlarge the claim {self._namespace}/{server.CLAIM}. Nothing was changed")
         with self._ticker.during(f"Copying {database} ({size // MIB:,} MiB) to the live server"):
             for warning in beside.take(database, label, origin):
-                self._site.progress(warning)
+                self._context.progress(warning)
 
     def _catalog(self) -> Catalog:
         """The live pod saves the time for another one."""
-        if server.history(self._pod()) == self._site.store.history:
+        if server.history(self._pod()) == self._context.store.history:
             return self._live.read()
-        if server.REPOSITORY not in self._site.store.repositories():
+        if server.REPOSITORY not in self._context.store.repositories():
             return Catalog()
         return self._pods(self._namespace).read(self._result["image"])
 
@@ -161,14 +161,14 @@ class Postgres:
         return self._client.get(pods.POD, self._namespace, server.POD)
 
     def _pods(self, namespace: str) -> pods.Pods:
-        access = grant(self._site.store, namespace, server.REPOSITORY, "pgbackrest", read_only=True)
-        return pods.Pods(self._client, self._run, namespace, access, self._site.results["registry"].get("pull_secret_file", ""), self._site.progress)
+        access = grant(self._context.store, namespace, server.REPOSITORY, "pgbackrest", read_only=True)
+        return pods.Pods(self._client, self._run, namespace, access, self._context.results["registry"].get("pull_secret_file", ""), self._context.progress)
 
     def _psql(self, namespace: str, pod: str) -> InPod:
-        return InPod(Pod(self._site.kubeconfig, namespace, pod), Login(), self._run, server.SECONDS)
+        return InPod(Pod(self._context.kubeconfig, namespace, pod), Login(), self._run, server.SECONDS)
 
     def _databases(self, namespace: str, pod: str) -> Databases:
-        return Databases.in_pod(self._psql(namespace, pod), self._site.progress)
+        return Databases.in_pod(self._psql(namespace, pod), self._context.progress)
 
     @property
     def _beside(self) -> Databases:
@@ -181,11 +181,11 @@ class Postgres:
 
     @cached_property
     def _client(self) -> Client:
-        return Client(connect(self._site.kubeconfig))
+        return Client(connect(self._context.kubeconfig))
 
     @cached_property
     def _run(self) -> execute.Execute:
-        return execute.connect(self._site.kubeconfig)
+        return execute.connect(self._context.kubeconfig)
 
 
 def _damage(label: str) -> str:

@@ -106,8 +106,8 @@ def ensure_login(client: Client, psql: InPod, part: Part, check_mode: bool) -> b
 class Dump:
     """A dump in the store, read by restic on this machine."""
 
-    def __init__(self, site: BackupContext, part: Part, point: Point) -> None:
-        self._restic, self._database = Restic(site.store, jobs.repository(part)), part.database
+    def __init__(self, context: BackupContext, part: Part, point: Point) -> None:
+        self._restic, self._database = Restic(context.store, jobs.repository(part)), part.database
         data = next((each.data for each in points.among(self._restic.snapshots()) if each.record == point.id), None)
         if data is None:
             raise NotFound(f"the store no longer has this dump of {part.database}: choose another point")

@@ -49,14 +49,14 @@ _CONFIG_MAP, _POLICY = BUILT_IN["", "v1", "ConfigMap"], BUILT_IN["networking.k8s
 class Rds:
     stops_services = False
 
-    def __init__(self, site: BackupContext) -> None:
-        self._site, self._result, self._ticker, self._jobs = site, site.results["postgres"], Ticker(site.progress), Jobs(site)
+    def __init__(self, context: BackupContext) -> None:
+        self._context, self._result, self._ticker, self._jobs = context, context.results["postgres"], Ticker(context.progress), Jobs(context)
         self._name: str = self._result["instance_arn"].rpartition(":")[2]
         self._namespace: str = self._result["psql"]["namespace"]
 
     def scheduled(self, parts: Sequence[Part], check_mode: bool) -> tuple[list[Object], bool]:
         """Return the CronJobs of the dumps, and whether anything changed for them."""
-        objects, changed, objective = list[Object](), False, self._site.store.given.settings.objectives.dumps_rpo
+        objects, changed, objective = list[Object](), False, self._context.store.given.settings.objectives.dumps_rpo
         for part in parts:
             try:
                 changed |= dumps.ensure_login(self._jobs.client, self._live.psql, part, check_mode)
@@ -73,7 +73,9 @@ class Rds:
             if not quick:
                 self._snapshot(name)
             made = [self._dump(part, name) for part in parts]
-            return [replace(each, fingerprint=dumps.Dump(self._site, part, each).rows()[1]) for part, each in zip(parts, made, strict=True)] if prove else made
+            return (
+                [replace(each, fingerprint=dumps.Dump(self._context, part, each).rows()[1]) for part, each in zip(parts, made, strict=True)] if prove else made
+            )
         if not prove:
             at = mark.passed(self._live.psql)
             self._remember(name, log, at)
@@ -126,7 +128,7 @@ class Rds:
             return []
         server, saved = self._on(copy), self._jobs.points(part)
         with self._ticker.during(f"Checking the indexes of {part.database}"):
-            found = indexes.damage(server.psql, part.database, self._site.progress)
+            found = indexes.damage(server.psql, part.database, self._context.progress)
         if not saved:
             return [*found, f"the store has no dump of {part.database}; run backup.yml"]
         try:
@@ -135,7 +137,7 @@ class Rds:
             if answers.is_missing(error):
                 raise
             return [*found, f"the newest dump of {part.database} can't be restored: {error.message}"]
-        late = at and self._site.clock.now() - at > self._site.store.given.settings.objectives.dumps_rpo
+        late = at and self._context.clock.now() - at > self._context.store.given.settings.objectives.dumps_rpo
         return [*found, *([f"the newest dump of {part.database} is of {at:%Y-%m-%dT%H:%MZ}, older than dumps_rpo allows; see its CronJob"] if late else [])]
 
     def swap(self, part: Part, label: str, keep_as: str) -> None:
@@ -156,8 +158,8 @@ class Rds:
         """Only a snapshot that is complete lets older ones expire."""
         live = settle.settled(self._aws, Request(self._name))
         its_tags = tags.mapping(live.get("TagList")) | {states.POINT_TAG: name}
-        made = backups.take_snapshot(self._aws, self._name, states.snapshot_name(self._name, name, self._site.clock.now()), its_tags, SECONDS)
-        for each in states.expired(self._name, backups.snapshots(self._aws, self._name), made, self._site.store.given.settings.keep):
+        made = backups.take_snapshot(self._aws, self._name, states.snapshot_name(self._name, name, self._context.clock.now()), its_tags, SECONDS)
+        for each in states.expired(self._name, backups.snapshots(self._aws, self._name), made, self._context.store.given.settings.keep):
             backups.delete_snapshot(self._aws, each.id)
 
     def _dump(self, part: Part, name: str) -> Point:
@@ -182,7 +184,7 @@ class Rds:
 
     def _end(self, log: backups.Log) -> datetime:
         """An instance that does not serve may never upload the rest of its log."""
-        return max(log.last, self._site.clock.now()) if log.live and settle.status(self._instances.live()) in settle.SETTLED else log.last
+        return max(log.last, self._context.clock.now()) if log.live and settle.status(self._instances.live()) in settle.SETTLED else log.last
 
     def _latest(self, parts: Sequence[Part]) -> list[tuple[list[Part], Point | datetime]]:
         """Group the parts by their latest state. A dump shows the moment at which it began, long before it was saved."""
@@ -190,7 +192,7 @@ class Rds:
         log = replace(log, last=self._end(log)) if log else None
         snapshots = [states.of_snapshot("", each) for each in self._snapshots(log)]
         for part in parts:
-            newest = [replace(each, at=dumps.Dump(self._site, part, each).rows()[0]) for each in self._jobs.points(part)[-1:]]
+            newest = [replace(each, at=dumps.Dump(self._context, part, each).rows()[0]) for each in self._jobs.points(part)[-1:]]
             if (state := states.latest(log, [*snapshots, *newest])) is None:
                 raise NotFound(f"neither RDS nor the store has a backup of {part.database}")
             groups.setdefault(state, []).append(part)
@@ -218,7 +220,7 @@ class Rds:
         return server
 
     def _load(self, part: Part, point: Point, label: str, server: Databases) -> Copy:
-        dump = dumps.Dump(self._site, part, point)
+        dump = dumps.Dump(self._context, part, point)
         at, saved = dump.rows()
         with self._ticker.during(f"Loading the dump of {part.database}"), dump.stream() as stream:
             self._warn(server.receive(part.database, label, stream))
@@ -238,7 +240,7 @@ class Rds:
 
     def _warn(self, warnings: Sequence[str]) -> None:
         for each in warnings:
-            self._site.progress(each)
+            self._context.progress(each)
 
     # --- servers
 
@@ -247,10 +249,10 @@ class Rds:
 
     def _at(self, host: str, secret_arn: str) -> Databases:
         """SQL runs in the client pod, for the live instance and for its copies."""
-        given, kubeconfig = self._result["psql"], self._site.kubeconfig
+        given, kubeconfig = self._result["psql"], self._context.kubeconfig
         login = connection.administrator({**given["administrator"], "host": host, "secret_arn": secret_arn}, self._aws)
         psql = InPod(Pod(kubeconfig, self._namespace, given["pod"]), login, self._run, 24 * 3600)
-        return Databases.in_pod(psql, self._site.progress)
+        return Databases.in_pod(psql, self._context.progress)
 
     @cached_property
     def _live(self) -> Databases:
@@ -260,8 +262,8 @@ class Rds:
 
     @cached_property
     def _period(self) -> states.Period:
-        histories = self._site.store.histories()
-        at = next(index for index, each in enumerate(histories) if each.name == self._site.store.history)
+        histories = self._context.store.histories()
+        at = next(index for index, each in enumerate(histories) if each.name == self._context.store.history)
         return states.Period(*(each.began for each in histories[at : at + 2]))
 
     @cached_property
@@ -270,8 +272,8 @@ class Rds:
 
     @cached_property
     def _aws(self) -> Aws:
-        return connect(dict(self._site.params), self._site.progress)
+        return connect(dict(self._context.params), self._context.progress)
 
     @cached_property
     def _run(self) -> execute.Execute:
-        return execute.connect(self._site.kubeconfig)
+        return execute.connect(self._context.kubeconfig)

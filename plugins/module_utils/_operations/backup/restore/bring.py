@@ -59,7 +59,7 @@ class Plan:
 
 def plan(swaps: Swaps, request: Request, wanted: moments.RecoveryTarget) -> Plan:
     """Choose the state of each part. This only reads."""
-    own = chosen(declared(swaps.site.results), request.service, request.resource)
+    own = chosen(declared(swaps.context.results), request.service, request.resource)
     saved = [part for part in own if not part.dispensable]
     if request.returns:
         earlier = swaps.named(request.to)
@@ -67,7 +67,7 @@ def plan(swaps: Swaps, request: Request, wanted: moments.RecoveryTarget) -> Plan
         if not parts:
             raise InvalidInput(f"{request.to} keeps no old data of {', '.join(part.name for part in saved)}, or its run has not ended; see status.yml")
         return Plan(parts, _action(request, parts, f"the kept copy {request.to}"), {}, [])
-    kept = kept_of(saved, swaps.site)
+    kept = kept_of(saved, swaps.context)
     # The point before a migration leaves out the volumes, which no migration can reach.
     parts = [part for part in saved if any(point.name == wanted for point in kept[part.name].points)] or saved
     targets = {part.name: _target(wanted, kept[part.name], part, len(parts) > 1) for part in parts}
@@ -98,17 +98,17 @@ def _action(request: Request, parts: Sequence[Part], goal: str) -> str:
 
 def prepare(swaps: Swaps, request: Request, planned: Plan, damaged: bool) -> Swap:
     """Make the copies, and check them. ``damaged``: accept a copy with damage, which may be the best that is left."""
-    site = swaps.site
+    context = swaps.context
     with swaps.preparing(planned.parts, planned.action, PLAYBOOK, asdict(request), request.to if request.returns else "") as swap:
-        for kind, same in () if request.returns else by_kind(planned.parts, site):
+        for kind, same in () if request.returns else by_kind(planned.parts, context):
             for parts, target in _together(same, planned.targets):
-                with Ticker(site.progress).during(f"Restoring {', '.join(part.name for part in parts)} beside the live data"):
+                with Ticker(context.progress).during(f"Restoring {', '.join(part.name for part in parts)} beside the live data"):
                     copies = kind.restore(parts, target, swap.label)
                     damage = [each for part, copy in zip(parts, copies, strict=True) for each in _damage(kind, part, copy, planned.targets[part.name])]
                 if damage and not damaged:
                     raise Conflict("\n".join(["the restored copy is damaged:", *damage, "Choose an earlier moment, or accept this copy with -e damaged=true."]))
                 for line in damage:
-                    site.progress(f"damage in {line}")
+                    context.progress(f"damage in {line}")
         compare(swaps, swap)
     return swaps.named(swap.name)
 
@@ -131,7 +131,7 @@ def _damage(kind: Kind, part: Part, copy: Copy, target: Target) -> list[str]:
 
 def compare(swaps: Swaps, swap: Swap) -> None:
     """Show what each part loses by the swap."""
-    progress = swaps.site.progress
+    progress = swaps.context.progress
     for kind, part in swaps.each(swap.parts):
         copies = {copy.label: copy for copy in kind.copies(part)}
         if swap.state == journal.SWAPPING and (swap.name in copies or swap.label not in copies):

@@ -28,20 +28,20 @@ def point_name(given: str, now: datetime) -> str:
     return given or f"manual-{now:%Y%m%d-%H%M%S}"
 
 
-def save(site: BackupContext, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
+def save(context: BackupContext, parts: Sequence[Part], name: str, quick: bool = False, early: bool = False) -> list[Point]:
     """Save each kind, also if another one fails. Then raise all failures as one error. ``early``: leave out the kinds whose backups are not set up yet."""
     points: list[Point] = []
     failures: list[tuple[str, SlipwayError]] = []
-    for kind, same in by_kind(parts, site):
+    for kind, same in by_kind(parts, context):
         names = ", ".join(part.name for part in same)
         try:
-            with Ticker(site.progress).during(f"Saving {names}"):
+            with Ticker(context.progress).during(f"Saving {names}"):
                 points += kind.save(same, name, quick=quick)
         except LeaseLost:
             raise
         except SlipwayError as error:
             if early and error.facts.get("early"):  # the run that turns backups on sets them up after its release
-                site.progress(f"{names}: no point, because backups begin after this release")
+                context.progress(f"{names}: no point, because backups begin after this release")
             else:
                 failures.append((names, error))
     if failures:

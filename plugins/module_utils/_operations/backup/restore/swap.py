@@ -20,19 +20,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 @dataclass(frozen=True)
 class Swaps:
-    site: BackupContext
+    context: BackupContext
     journal: Journal
     services: Services
 
     @classmethod
-    def of(cls, site: BackupContext) -> Swaps:
-        store = Store.of(site.params["state"])
+    def of(cls, context: BackupContext) -> Swaps:
+        store = Store.of(context.params["state"])
         if store is None:
-            raise NotFound(f"{site.environment} has no cluster; to rebuild the whole environment, run restore.yml without a service")
-        return cls(site, Journal(store), Services(store.client, site.params["services_namespace"], site.progress))
+            raise NotFound(f"{context.environment} has no cluster; to rebuild the whole environment, run restore.yml without a service")
+        return cls(context, Journal(store), Services(store.client, context.params["services_namespace"], context.progress))
 
     def each(self, parts: Sequence[Part]) -> list[tuple[Kind, Part]]:
-        return [(kind, part) for kind, same in by_kind(parts, self.site) for part in same]
+        return [(kind, part) for kind, same in by_kind(parts, self.context) for part in same]
 
     def named(self, name: str) -> Swap:
         swaps = {swap.name: swap for swap in self.journal.read()}
@@ -51,7 +51,7 @@ class Swaps:
         for left in swaps:  # this run has the Lease, so their runs are gone
             if left.state in (PREPARING, READY):
                 self.drop(left)
-        name, new = journal.labels(self.site.clock.now(), swaps)
+        name, new = journal.labels(self.context.clock.now(), swaps)
         swap = self.journal.write(Swap(name, label or new, parts, action, playbook, asked))
         try:
             yield swap
@@ -94,7 +94,7 @@ class Swaps:
             raise type(error)(f"{error.message}\nNothing was deleted{stopped}. To finish, repeat this command.", **error.facts) from None
         self.services.start(swap.stopped)
         for line in migrations.next_release(forgotten):
-            self.site.progress(line)
+            self.context.progress(line)
         if swap.returns:
             self._forget(swap.label, swap.parts)
         return self.journal.write(replace(swap, state=DONE))
@@ -114,13 +114,13 @@ class Swaps:
 
     def _supersede(self, other: Swap, swap: Swap) -> Swap:
         """Finish an interrupted swap of the same parts. If that fails, it must not block the one that a person wants now."""
-        self.site.progress(f"An earlier run began to {other.action}; finishing that first")
+        self.context.progress(f"An earlier run began to {other.action}; finishing that first")
         try:
             self.carry_out(other)
         except LeaseLost:
             raise
         except SlipwayError as error:
-            self.site.progress(f"That failed; its data stays as {other.name}: {error.message.splitlines()[0]}")
+            self.context.progress(f"That failed; its data stays as {other.name}: {error.message.splitlines()[0]}")
             other = self.named(other.name)
             swap = self.journal.write(replace(swap, state=SWAPPING, stopped={**other.stopped, **swap.stopped}))
             self.journal.write(replace(other, state=DONE))

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Point, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import bring, save, tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
@@ -57,35 +57,35 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         return _before_migrations(params | {"site": {**params["site"], "history": ""}}, check_mode, progress)
     if params["site"].get("history"):
         raise InvalidInput("a new point belongs to the current history: leave out history, or add -e list=true to see the points of that one")
-    site = site_of(params["site"], progress)
-    name = save.point_name(params["point"], site.clock.now())
-    parts = [part for part in chosen(declared(site.results), params["service"], params["resource"]) if not part.dispensable]
+    context = context_of(params["site"], progress)
+    name = save.point_name(params["point"], context.clock.now())
+    parts = [part for part in chosen(declared(context.results), params["service"], params["resource"]) if not part.dispensable]
     # With two points of one name, a restore could take the one that came after the damage.
-    taken = [point for kept in (kept_of(parts, site) if params["point"] else {}).values() for point in kept.points if point.name == name]
+    taken = [point for kept in (kept_of(parts, context) if params["point"] else {}).values() for point in kept.points if point.name == name]
     if taken:
         raise InvalidInput(f"{taken[0].part} has a point {name} already, of {tell.when(taken[0].at)}: choose another name")
     if check_mode or not parts:
         progress(f"Would save {', '.join(part.name for part in parts)}" if parts else "No service has data to save")
         return Saved([], bool(parts))
-    site.store.check_room()
-    points = save.save(site, parts, name, params["quick"])
+    context.store.check_room()
+    points = save.save(context, parts, name, params["quick"])
     progress(f"Saved {', '.join(point.part for point in points)} as the point {name}")
     return Saved(list(map(_plain, points)), True)
 
 
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
-    site = site_of(params["site"], progress, with_store=False)
-    revisions = _revisions(site) if site.kubeconfig.is_file() else []
-    wanted = save.migrating(revisions, params["release"], declared(site.results), _jobs(site, params["release"]) if revisions else None)
+    context = context_of(params["site"], progress, with_store=False)
+    revisions = _revisions(context) if context.kubeconfig.is_file() else []
+    wanted = save.migrating(revisions, params["release"], declared(context.results), _jobs(context, params["release"]) if revisions else None)
     if check_mode or not wanted:
         return Saved([], bool(wanted))
     parts, serving = list({part.name: part for same in wanted.values() for part in same}.values()), history.current(revisions)
     prefix = f"migration-after-{serving.number if serving else 0}-"
     try:
-        site = site_of(params["site"], progress)
-        points = save.save(site, parts, f"{prefix}{site.clock.now():%Y%m%d-%H%M%S}", quick=True, early=True)
+        context = context_of(params["site"], progress)
+        points = save.save(context, parts, f"{prefix}{context.clock.now():%Y%m%d-%H%M%S}", quick=True, early=True)
         # An earlier attempt may have left half of its changes.
-        tried = kept_of(parts, site) if revisions[-1] is not serving else {}
+        tried = kept_of(parts, context) if revisions[-1] is not serving else {}
     except SlipwayError as error:
         step = "Mend that, or release without a point: add -e unsaved=true"
         raise type(error)(f"nothing was released, because the data can't be saved before its migration: {error.message}\n{step}") from None
@@ -95,16 +95,16 @@ def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progr
             progress(f"Set the point {own[0].name} before the migration of {service}")
             earlier = [point.name for point in tried.get(own[0].part, Kept()).points if point.name.startswith(prefix) and point.name != own[0].name]
             for name, before in [(own[0].name, "this migration"), *((name, "the first attempt") for name in earlier[:1])]:
-                lines.append(f"To return the data of {service} to before {before}: {tell.command(_commands(site), 'restore', service=service, to=name)}")
+                lines.append(f"To return the data of {service} to before {before}: {tell.command(_commands(context), 'restore', service=service, to=name)}")
     return Saved(list(map(_plain, points)), bool(points), "\n  ".join(lines))
 
 
 def backup_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Listed:
-    site = site_of(params["site"], progress)
-    parts = chosen(declared(site.results), params["service"], params["resource"])
-    kept = kept_of(parts, site)
-    swaps = [swap for swap in Swaps.of(site).journal.read() if not params["service"] or swap.touches(parts)]
-    lines = _shown([*tell.points(parts, kept, whole=bool(params["service"])), *tell.kept_copies(swaps, _commands(site))], progress)
+    context = context_of(params["site"], progress)
+    parts = chosen(declared(context.results), params["service"], params["resource"])
+    kept = kept_of(parts, context)
+    swaps = [swap for swap in Swaps.of(context).journal.read() if not params["service"] or swap.touches(parts)]
+    lines = _shown([*tell.points(parts, kept, whole=bool(params["service"])), *tell.kept_copies(swaps, _commands(context))], progress)
     listed = [{"name": name, "span": [*map(moments.written, each.span or ())], "points": [*map(_plain, each.points)]} for name, each in kept.items()]
     return Listed(listed, lines)
 
@@ -115,21 +115,21 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
         raise InvalidInput("service is empty: name the service whose data is to return. Leave the variable out only to rebuild the whole environment")
     if not request.to:
         raise InvalidInput(f"to is missing: add -e to=..., and {moments.FORMS}. To see the points, run backup.yml -e list=true")
-    swaps = Swaps.of(site_of(params["site"], progress, with_store=False))
+    swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
     if begun := swaps.interrupted(bring.PLAYBOOK, asdict(request)):
         return _resumed(swaps, begun, check_mode)
-    wanted = moments.read(request.to, swaps.site.clock.now())
-    swaps = swaps if request.returns else Swaps.of(site_of(params["site"], progress))
+    wanted = moments.read(request.to, swaps.context.clock.now())
+    swaps = swaps if request.returns else Swaps.of(context_of(params["site"], progress))
     planned = bring.plan(swaps, request, wanted)
     _shown(planned.lines, progress)
-    if planned.moment and save.outran(_revisions(swaps.site), request.service, planned.moment):
-        back = tell.command(_commands(swaps.site), "rollback")
+    if planned.moment and save.outran(_revisions(swaps.context), request.service, planned.moment):
+        back = tell.command(_commands(swaps.context), "rollback")
         progress(f"{request.service} was released with a migration since then. If its version needs the newer tables, go back to the earlier one: {back}")
     return Prepared(planned.action, "" if check_mode else bring.prepare(swaps, request, planned, params["damaged"]).name)
 
 
 def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
-    swaps.site.progress(f"An earlier run began to {begun.action}; this run finishes that")
+    swaps.context.progress(f"An earlier run began to {begun.action}; this run finishes that")
     if not (check_mode or begun.stopped):  # stopped services have written nothing since the comparison, and should not wait for another
         bring.compare(swaps, begun)
     return Prepared(begun.action, begun.name)
@@ -138,9 +138,9 @@ def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
 def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) -> Handled:
     if params["step"] == "list" and not Store.of(params["site"]["state"]):
         return Handled(False)
-    swaps = Swaps.of(site_of(params["site"], progress, with_store=False))
+    swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
     if params["step"] == "list":
-        return Handled(False, _shown(tell.kept_copies(swaps.journal.read(), _commands(swaps.site)), progress))
+        return Handled(False, _shown(tell.kept_copies(swaps.journal.read(), _commands(swaps.context)), progress))
     swap = swaps.named(params["name"])
     if params["step"] == "delete":
         swaps.check_unused(swap)
@@ -154,9 +154,9 @@ def backup_copy(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 
 def _swapped(swaps: Swaps, swap: Swap) -> list[str]:
-    with Ticker(swaps.site.progress).during(f"Swapping {swap.names}"):
+    with Ticker(swaps.context.progress).during(f"Swapping {swap.names}"):
         done = swaps.carry_out(swap)
-    lines = _shown([f"Done: {done.action}", *tell.kept_copies([done], _commands(swaps.site))], swaps.site.progress)
+    lines = _shown([f"Done: {done.action}", *tell.kept_copies([done], _commands(swaps.context))], swaps.context.progress)
     try:
         swaps.services.wait(done.stopped)
     except NotReady as error:
@@ -164,19 +164,19 @@ def _swapped(swaps: Swaps, swap: Swap) -> list[str]:
     return lines
 
 
-def _revisions(site: BackupContext) -> list[history.Revision]:
-    namespace = site.params["services_namespace"]
-    return list(history.read(Swaps.of(site).services.client, namespace, namespace))
+def _revisions(context: BackupContext) -> list[history.Revision]:
+    namespace = context.params["services_namespace"]
+    return list(history.read(Swaps.of(context).services.client, namespace, namespace))
 
 
-def _jobs(site: BackupContext, manifests: Iterable[Object]) -> list[Object] | None:
+def _jobs(context: BackupContext, manifests: Iterable[Object]) -> list[Object] | None:
     """Return the Jobs of migrations, if they matter. A rebuild has just taken its data from the store, and must not wait for a point of it."""
-    store = Store.of(site.params["state"]) if any(map(migrations.inputs_of, manifests)) else None
-    return migrations.read(store.client, site.params["services_namespace"]) if store and not notes.read(store).plan else None
+    store = Store.of(context.params["state"]) if any(map(migrations.inputs_of, manifests)) else None
+    return migrations.read(store.client, context.params["services_namespace"]) if store and not notes.read(store).plan else None
 
 
-def _commands(site: BackupContext) -> Mapping[str, str]:
-    return site.params.get("commands") or {}
+def _commands(context: BackupContext) -> Mapping[str, str]:
+    return context.params.get("commands") or {}
 
 
 def _plain(point: Point) -> dict[str, Any]:

@@ -36,24 +36,24 @@ class Source:
     over: bool = True
 
 
-def source(scene: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source | None:
+def source(catalog: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source | None:
     """Return None if nothing is lost, and nothing earlier is asked for."""
-    notes = scene.notes
-    if history or wanted != moments.LATEST or scene.empty:
-        return _first(scene, [history] if history else scene.histories[::-1], wanted) or _refuse(scene, history, wanted)
-    if scene.lost or notes.emptied:
-        name, only = (notes.history, scene.lost) if scene.lost else (notes.earlier, notes.emptied)
-        found = _first(scene, [name], wanted) or _refuse(scene, name, wanted)
-        return Source(name, found.snapshot, only, over=not scene.lost and bool({SECRETS, RELEASES} & set(only)))
-    return None if notes.rebuilt else _first(scene, [name for name in reversed(scene.histories) if name < scene.current], wanted)
+    notes = catalog.notes
+    if history or wanted != moments.LATEST or catalog.empty:
+        return _first(catalog, [history] if history else catalog.histories[::-1], wanted) or _refuse(catalog, history, wanted)
+    if catalog.lost or notes.emptied:
+        name, only = (notes.history, catalog.lost) if catalog.lost else (notes.earlier, notes.emptied)
+        found = _first(catalog, [name], wanted) or _refuse(catalog, name, wanted)
+        return Source(name, found.snapshot, only, over=not catalog.lost and bool({SECRETS, RELEASES} & set(only)))
+    return None if notes.rebuilt else _first(catalog, [name for name in reversed(catalog.histories) if name < catalog.current], wanted)
 
 
-def _first(scene: RecoveryCatalog, histories: Sequence[str], wanted: moments.RecoveryTarget) -> Source | None:
-    return next((Source(name, found) for name in histories if (found := holding(scene.states(name), wanted))), None)
+def _first(catalog: RecoveryCatalog, histories: Sequence[str], wanted: moments.RecoveryTarget) -> Source | None:
+    return next((Source(name, found) for name in histories if (found := holding(catalog.states(name), wanted))), None)
 
 
-def _refuse(scene: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source:
-    states = [each for name in ([history] if history else scene.histories) for each in scene.states(name)]
+def _refuse(catalog: RecoveryCatalog, history: str, wanted: moments.RecoveryTarget) -> Source:
+    states = [each for name in ([history] if history else catalog.histories) for each in catalog.states(name)]
     where = f"the history {history}" if history else "the store"
     if not states or wanted == moments.LATEST:
         alone = "If it has data, start empty, and restore each service with -e service=NAME -e history=NAME -e to=latest"

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Part, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
@@ -31,49 +31,49 @@ class ClusterAccess:
     """``option``: the option ``site``."""
 
     option: Mapping[str, Any]
-    home: StateBackend
+    backend: StateBackend
     progress: Progress
 
     @cached_property
     def cluster(self) -> documents.Store | None:
         """The documents in the cluster; None if there is no cluster. Raises ``Unreachable`` if that is unknown."""
-        home = self.home
-        if home.provider == "eks" and self.aws.find("eks", "describe_cluster", name=home.cluster) is None:
+        backend = self.backend
+        if backend.provider == "eks" and self.aws.find("eks", "describe_cluster", name=backend.cluster) is None:
             return None
-        if home.provider == "kind" and not home.kubeconfig.exists():
+        if backend.provider == "kind" and not backend.kubeconfig.exists():
             return None
         try:
-            found = home.store()
+            found = backend.store()
             if found is None:
-                raise Unreachable(f"{home.kubeconfig} is missing")
-            found.client.get(BUILT_IN["", "v1", "Secret"], home.namespace, "slipway")
+                raise Unreachable(f"{backend.kubeconfig} is missing")
+            found.client.get(BUILT_IN["", "v1", "Secret"], backend.namespace, "slipway")
         except (Unreachable, Denied, InvalidInput) as error:
-            if (home.provider == "kind" and not self._has_nodes()) or (home.provider == "eks" and not self._has_addons()):
+            if (backend.provider == "kind" and not self._has_nodes()) or (backend.provider == "eks" and not self._has_addons()):
                 return None
-            raise Unreachable(f"the cluster of {home.environment} gives no answer: {error.message}") from None
+            raise Unreachable(f"the cluster of {backend.environment} gives no answer: {error.message}") from None
         return found
 
     def _has_addons(self) -> bool:
         """The role ``eks`` ends with an add-on. A cluster without any is still being made, and has no data."""
-        return bool(self.aws.listed("eks", "list_addons", "addons", clusterName=self.home.cluster))
+        return bool(self.aws.listed("eks", "list_addons", "addons", clusterName=self.backend.cluster))
 
     def _has_nodes(self) -> bool:
         podman = shutil.which("podman")
-        return bool(podman and Engine(podman, _podman.environment(build_cache.cache_dir())).nodes(self.home.cluster))
+        return bool(podman and Engine(podman, _podman.environment(build_cache.cache_dir())).nodes(self.backend.cluster))
 
     @cached_property
     def aws(self) -> Aws:
-        return Aws(Access(self.home.aws["region"], self.home.aws["profile"]), self.progress)
+        return Aws(Access(self.backend.aws["region"], self.backend.aws["profile"]), self.progress)
 
     @cached_property
     def given(self) -> Given:
         """The settings of backups, with the cluster's store. The results of the roles may name a cluster that is gone, or lack a new one."""
-        given, kubeconfig = Given.of(self.option["backups"]), str(self.home.kubeconfig) if self.cluster else ""
+        given, kubeconfig = Given.of(self.option["backups"]), str(self.backend.kubeconfig) if self.cluster else ""
         return of_cluster(replace(given, kubeconfig=kubeconfig, secrets={**given.secrets, "kubeconfig": kubeconfig}))[0]
 
-    def site(self, store: Store | None) -> BackupContext:
-        option = {**self.option, "state": {**self.option["state"], "kubeconfig": str(self.home.kubeconfig)}}
-        return replace(site_of(option, self.progress, with_store=False), store=store)
+    def context(self, store: Store | None) -> BackupContext:
+        option = {**self.option, "state": {**self.option["state"], "kubeconfig": str(self.backend.kubeconfig)}}
+        return replace(context_of(option, self.progress, with_store=False), store=store)
 
     @property
     def rds_name(self) -> str:
@@ -86,4 +86,4 @@ class ClusterAccess:
     @property
     def parts(self) -> list[Part]:
         """The parts that the roles have declared, and that are saved."""
-        return [part for part in declared(self.site(None).results) if not part.dispensable]
+        return [part for part in declared(self.context(None).results) if not part.dispensable]

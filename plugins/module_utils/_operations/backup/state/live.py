@@ -39,7 +39,7 @@ _SET = "services"
 
 def read_state(place: ClusterAccess, cluster: Store, key_files: Mapping[str, str]) -> State:
     """``key_files``: paths by setting. A file that this machine lacks is left out."""
-    client, namespace = cluster.client, place.home.services_namespace
+    client, namespace = cluster.client, place.backend.services_namespace
     stored = secrets.read(client, _SET, place.given.secrets["namespace"])
     state = State(
         secrets=[_plain(each) for _, each in sorted(stored.store.items())],
@@ -74,20 +74,20 @@ def _managed(place: ClusterAccess, known: Sequence[str]) -> dict[str, dict[str, 
 
 def put_files(place: ClusterAccess, state: State, key_files: Mapping[str, str], ledger: Path, over: bool) -> Iterator[str]:
     """Write the CA, the descriptions of services, the ledger and the signers' keys to this machine. Yield warnings. ``over``: replace what it has."""
-    home = place.home
-    files.make_state_folder(home.state_dir)
+    backend = place.backend
+    files.make_state_folder(backend.state_dir)
     if over:
         # The results of the roles describe a cluster that is gone.
-        yield from cache.put(home, {name: each for name, each in state.group(cache.GROUP).items() if not name.startswith("results/")})
-        kept.put(home.state_dir, state.group(kept.GROUP))
+        yield from cache.put(backend, {name: each for name, each in state.group(cache.GROUP).items() if not name.startswith("results/")})
+        kept.put(backend.state_dir, state.group(kept.GROUP))
     records, here = b"".join(state.group(ledgers.GROUP).values()), read_file(ledger, KEPT) if ledger.exists() else b""
     if records != here and records.startswith(here):
         files.make_private_folder(ledger.parent)
         files.write(ledger, records)
     for setting, content in state.keys.items():
-        path = Path(key_files.get(setting) or home.state_dir / "keys" / setting)
+        path = Path(key_files.get(setting) or backend.state_dir / "keys" / setting)
         if path.exists() and read_file(path, KEPT) != content:  # a key exists nowhere else, so it is never replaced
-            path = home.state_dir / "keys" / setting
+            path = backend.state_dir / "keys" / setting
         if str(path) != key_files.get(setting):
             yield f"the saved {setting} is now in {path}, because the inventory names none, or a file with another content"
         files.make_private_folder(path.parent)
@@ -96,7 +96,7 @@ def put_files(place: ClusterAccess, state: State, key_files: Mapping[str, str], 
 
 def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) -> Iterator[str]:
     """Write secrets, documents and releases. Yield warnings. Without ``over``, add only what is missing."""
-    client, namespace, settings = cluster.client, place.home.services_namespace, place.given.settings
+    client, namespace, settings = cluster.client, place.backend.services_namespace, place.given.settings
     # This run has opened the store with today's credentials.
     spared = settings.store.credentials if isinstance(settings.store, Bucket) else ""
     here = secrets.read(client, _SET, place.given.secrets["namespace"])
@@ -111,7 +111,7 @@ def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) ->
     if state.managed and not in_vault:
         _put_managed(place, {name: each for name, each in state.managed.items() if name != spared}, over)
     if over:
-        kept.put(place.home.state_dir, state.group(kept.GROUP))
+        kept.put(place.backend.state_dir, state.group(kept.GROUP))
     yield from _put_documents(cluster, state, over)
     if state.revisions and (over or not history.read(client, namespace, namespace)):
         secrets.ensure_namespace(client, namespace, {})
@@ -121,7 +121,7 @@ def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) ->
 def _put_in_vault(place: ClusterAccess, state: State, spared: str, over: bool) -> Iterator[str]:
     """The state has the mirrors of Vault's secrets. It may also be older than the move to Vault."""
     stored = former.in_cluster({each.name: each for each in map(from_object, state.secrets)})
-    asked, prefix = state.results.get("secrets", {}).get("names") or (), f"slipway/{place.home.environment}/"
+    asked, prefix = state.results.get("secrets", {}).get("names") or (), f"slipway/{place.backend.environment}/"
     saved = {name: each for name, each in stored.items() if not each.discard or each.moves_unasked or name in asked}
     saved |= {name: former.of_aws(name, each["text"], each["tags"], prefix) for name, each in state.managed.items() if not object_name(name)}
     return vault.put_back(stores.folder(place.given.secrets), {name: each for name, each in saved.items() if name != spared}, over)

@@ -28,7 +28,7 @@ def is_empty(place: ClusterAccess, notes: Notes) -> bool:
     """Tell whether the environment has never held data in this cluster. Results say nothing: this machine may have kept them from another cluster."""
     if place.cluster is None:
         return True
-    client, namespace = place.cluster.client, place.home.services_namespace
+    client, namespace = place.cluster.client, place.backend.services_namespace
     if notes.history or history.names(client, namespace) or client.find(_DEPLOYMENT, namespace, "app.kubernetes.io/managed-by=slipway"):
         return False
     return not any(each.type.startswith(BINDING) for each in secrets.read(client, namespace=place.option["store_namespace"]).store.values())
@@ -36,7 +36,7 @@ def is_empty(place: ClusterAccess, notes: Notes) -> bool:
 
 def holders(place: ClusterAccess, client: Client) -> dict[str, str]:
     """Return the identity of the claim, namespace or server that holds each piece of data now; "" if there is none."""
-    namespaces = {SECRETS: place.option["store_namespace"], RELEASES: place.home.services_namespace}
+    namespaces = {SECRETS: place.option["store_namespace"], RELEASES: place.backend.services_namespace}
     found = {name: _identity(client.get(secrets.NAMESPACES, None, namespace)) for name, namespace in namespaces.items()}
     servers: dict[tuple[str, str, str], str] = {}
     for part in place.parts:

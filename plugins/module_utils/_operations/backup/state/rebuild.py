@@ -58,15 +58,15 @@ def plan(place: ClusterAccess, to: str, name: str) -> Result:
     begun = noted.plan
     if begun and not lost and (asked == begun.asked or not any(asked.values())):
         place.progress(f"A rebuild from the history {begun.history} has not ended; this run finishes it")
-        return Result(False, asdict(begun), f"finish the rebuild of {place.home.environment}")
+        return Result(False, asdict(begun), f"finish the rebuild of {place.backend.environment}")
     saved = cache(lambda each: Saved(store.at(each)))
     empty = begun.fresh if begun and noted.unfinished else losses.is_empty(place, noted)
     if not empty and not store.history and not noted.unfinished:
         raise Conflict(
-            f"{place.home.environment} has data that was never saved to this store, and a rebuild would replace it: first run {place.command('site')}"
+            f"{place.backend.environment} has data that was never saved to this store, and a rebuild would replace it: first run {place.command('site')}"
         )
-    scene = choose.RecoveryCatalog([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
-    source = choose.source(scene, name, wanted)
+    catalog = choose.RecoveryCatalog([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
+    source = choose.source(catalog, name, wanted)
     if source is None:
         place.progress("No data is absent. To return to earlier data, add -e to=... or -e history=NAME; for one service, also -e service=NAME")
         return Result(False)
@@ -74,7 +74,7 @@ def plan(place: ClusterAccess, to: str, name: str) -> Result:
     made = _with_parts(place, Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty), state, source.only)
     if not empty:  # the services run, so a wrong moment must be known before they stop
         Rebuild(place, made).targets(False)
-    for line in _described(place, made, source, state, scene):
+    for line in _described(place, made, source, state, catalog):
         place.progress(line)
     what = "the whole environment" if source.only is None else ", ".join(source.only)
     return Result(False, asdict(made), f"bring back {what} from the history {made.history}")
@@ -84,7 +84,7 @@ def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
     try:
         return place.cluster
     except Unreachable as error:
-        remove = f"remove it with {place.command('teardown', save='false')}" if place.home.provider != "existing" else "name a new one in cluster_kubeconfig"
+        remove = f"remove it with {place.command('teardown', save='false')}" if place.backend.provider != "existing" else "name a new one in cluster_kubeconfig"
         raise Unreachable(f"{error.message}\nSo it is unknown which data is lost. Bring the cluster back, or {remove}; then repeat this command.") from None
 
 
@@ -100,7 +100,7 @@ def _with_parts(place: ClusterAccess, made: Plan, state: State, only: Sequence[s
     return replace(made, parts=[part.name for part in parts], server=[part.name for part in server if absent], recovers=recovers, keeps=keeps)
 
 
-def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: State, scene: choose.RecoveryCatalog) -> list[str]:
+def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: State, catalog: choose.RecoveryCatalog) -> list[str]:
     goal = "the last backup" if made.to == moments.LATEST else made.to
     serving = history.current(state.revisions)
     lines = [f"From the history {made.history} in {place.given.settings.store.location}:"]
@@ -111,7 +111,7 @@ def _described(place: ClusterAccess, made: Plan, source: choose.Source, state: S
     lines.append("Changes after that backup are lost." if made.to == moments.LATEST else "Changes after that are lost.")
     if not made.fresh:
         lines.append("The services stop until their data is back. Data that exists now is kept as a copy, and today's secrets stay in the store.")
-    if others := [name for name in reversed(scene.histories) if name not in (made.history, scene.current)]:
+    if others := [name for name in reversed(catalog.histories) if name not in (made.history, catalog.current)]:
         lines.append(f"Other histories, for -e history=NAME: {', '.join(others[:5])}")
     return lines
 
@@ -133,12 +133,12 @@ class Rebuild:
     def _state(self) -> State:
         state, newest = self._saved.load(self.plan.snapshot), self._saved.snapshots()[-1].id
         state = state if newest == self.plan.snapshot else live.with_records_of(state, self._saved.load(newest))
-        return moved(state, self.place.site(None).results.get("registry", {}).get("host", ""))
+        return moved(state, self.place.context(None).results.get("registry", {}).get("host", ""))
 
     @property
     def _cluster(self) -> documents.Store:
         if self.place.cluster is None:
-            raise Unreachable(f"the cluster of {self.place.home.environment} is gone: repeat this command")
+            raise Unreachable(f"the cluster of {self.place.backend.environment} is gone: repeat this command")
         return self.place.cluster
 
     @property
@@ -174,7 +174,7 @@ class Rebuild:
         anew = self.plan.fresh or any(part.kind == "rds" and not losses.exists(self.place, part) for part in self._swapped)
         if anew and remembered(self.place.given).history == self.plan.history:
             self._store.begin_history()
-        client, namespace = self._cluster.client, self.place.home.services_namespace
+        client, namespace = self._cluster.client, self.place.backend.services_namespace
         migrations.forget(client, namespace)
         running = versions(history.standing(history.read(client, namespace, namespace)))
         names = sorted({*(running if self.plan.over else ()), *(name for part in self._swapped for name in part.services)})
@@ -184,8 +184,8 @@ class Rebuild:
 
     def targets(self, strict: bool) -> dict[str, Any]:
         """Return the state to restore of each part. Without ``strict``, leave out the parts that have no backup at all."""
-        site, wanted = self.place.site(self._store), moments.read(self.plan.to, utc_now())
-        found = kept_of(self._swapped, site)
+        context, wanted = self.place.context(self._store), moments.read(self.plan.to, utc_now())
+        found = kept_of(self._swapped, context)
         if not (self.plan.fresh or any(self.plan.asked.values())):
             found = {part.name: losses.before(self._cluster.client, part, found[part.name]) for part in self._swapped}
         unsaved = [name for name, each in found.items() if not each.points and not each.span]
@@ -199,7 +199,7 @@ class Rebuild:
         if self.plan.restored:
             return Result(False)
         place, cluster = self.place, self._cluster
-        swaps = Swaps(place.site(self._store), journal.Journal(cluster), Services(cluster.client, place.home.services_namespace, place.progress))
+        swaps = Swaps(place.context(self._store), journal.Journal(cluster), Services(cluster.client, place.backend.services_namespace, place.progress))
         begun = notes.read(cluster).plan
         swap = next((each for each in swaps.journal.read() if begun and each.name == begun.swap), None)
         warnings = []
@@ -244,12 +244,12 @@ class Rebuild:
         return Result(warnings=done.warnings)
 
     def _revisions(self) -> Sequence[history.Revision]:
-        namespace, cluster = self.place.home.services_namespace, self.place.cluster
+        namespace, cluster = self.place.backend.services_namespace, self.place.cluster
         here = history.read(cluster.client, namespace, namespace) if cluster and (self.plan.restored or not self.plan.over) else []
         return [each for each in here if each.status != history.PENDING] or self._state.revisions
 
     def _released(self, scope: Mapping[str, Any], services: Sequence[Mapping[str, Any]]) -> Result:
         own = self.place.cluster if self.plan.restored or not self.plan.over else None
-        scene = ReleaseState(scope, None, kept.Kept(own, self.place.home.state_dir), self._revisions())
+        state = ReleaseState(scope, None, kept.Kept(own, self.place.backend.state_dir), self._revisions())
         results = {f"{role}_result": self._state.results[role] for role in ("image", "release") if role in self._state.results and self.plan.over}
-        return Result(serving=as_released(scene, checkout.listed(services, Path(scope["project_dir"]))), results_of_roles=results)
+        return Result(serving=as_released(state, checkout.listed(services, Path(scope["project_dir"]))), results_of_roles=results)

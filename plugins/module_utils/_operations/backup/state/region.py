@@ -73,37 +73,37 @@ def _names(text: str, region: str) -> bool:
 
 def plan(place: ClusterAccess, to: str, name: str) -> Result:
     """Show what comes back in the region of ``place``. This only reads, and not the state folder, which may lead to the lost region."""
-    home, region = place.home, place.home.aws["region"]
+    backend, region = place.backend, place.backend.aws["region"]
     with tempfile.TemporaryDirectory(prefix="slipway-failover-") as folder:
-        there = replace(place, home=replace(home, state_dir=Path(folder), kubeconfig=Path(folder, "kubeconfig")))
-        there.home.find()
+        there = replace(place, backend=replace(backend, state_dir=Path(folder), kubeconfig=Path(folder, "kubeconfig")))
+        there.backend.find()
         if not notes.read(there.cluster).plan:
             if _noted_region(there.given, place.progress) == region and there.cluster:
                 return Result()
             _refuse_old_data(there)
         rebuild.plan(there, to, name)
     place.progress(f"All of this is built in {region}, and the DNS records move there last. Nothing stops the services in the lost region.")
-    return Result(change=f"move {home.environment} to {region}")
+    return Result(change=f"move {backend.environment} to {region}")
 
 
 def _refuse_old_data(place: ClusterAccess) -> None:
     """A rebuild takes data that it finds for newer than the backups. Here it would be that of the time before an earlier failover."""
-    cluster = [] if losses.is_empty(place, notes.read(place.cluster)) else [f"the cluster {place.home.cluster}"]
+    cluster = [] if losses.is_empty(place, notes.read(place.cluster)) else [f"the cluster {place.backend.cluster}"]
     instance = [f"the RDS instance {place.rds_name}"] if place.rds_name and losses.has_instance(place) else []
     if found := " and ".join(cluster + instance):
         raise Conflict(
-            f"{place.home.aws['region']} already has {found}, so nothing was changed. If {place.home.environment} runs there, name another region in"
+            f"{place.backend.aws['region']} already has {found}, so nothing was changed. If {place.backend.environment} runs there, name another region in"
             f" {NAME}.standby; if that is left from an earlier time, delete it first"
         )
 
 
 def leave(place: ClusterAccess) -> Result:
     """Put aside this machine's files about another region, so that no task follows them there."""
-    home = place.home
-    cached = [path for name in _CACHED if (path := home.state_dir / name).exists()]
-    if not cached or (home.kubeconfig.exists() and _names(home.kubeconfig.read_text(errors="replace"), home.aws["region"])):
+    backend = place.backend
+    cached = [path for name in _CACHED if (path := backend.state_dir / name).exists()]
+    if not cached or (backend.kubeconfig.exists() and _names(backend.kubeconfig.read_text(errors="replace"), backend.aws["region"])):
         return Result()
-    folder = home.state_dir / f"lost-{utc_now():%Y%m%d-%H%M%S}"
+    folder = backend.state_dir / f"lost-{utc_now():%Y%m%d-%H%M%S}"
     files.make_private_folder(folder)
     for path in cached:
         path.rename(folder / path.name)

@@ -81,15 +81,15 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
 
 def _save_parts(place: ClusterAccess, cluster: documents.Store, store: Store, intact: Sequence[Part], name: str) -> list[str]:
     """Return the names of the saved parts. Some can't be saved before the first release, and have no data until then."""
-    namespace = place.home.services_namespace
+    namespace = place.backend.services_namespace
     early = not history.current(history.read(cluster.client, namespace, namespace))
-    return [point.part for point in parts.save(place.site(store), intact, name, quick=True, early=early)]
+    return [point.part for point in parts.save(place.context(store), intact, name, quick=True, early=early)]
 
 
 def _save_state(place: ClusterAccess, cluster: documents.Store, store: Store, request: Request, check_mode: bool) -> Result:
     saved, state = Saved(store), live.read_state(place, cluster, request.key_files)
     state, warnings = _with_absent_keys(state, saved, request.key_files)
-    folder = place.site(None).results.get("registry", {}).get("data_dir")
+    folder = place.context(None).results.get("registry", {}).get("data_dir")
     with Ticker(place.progress).during("Saving secrets, records and images"):
         # The images come first, so that each saved release finds its own.
         new = {"the images": bool(folder) and saved.save_images(Path(str(folder)), check_mode)}

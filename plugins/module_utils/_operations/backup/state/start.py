@@ -68,14 +68,14 @@ def check(place: ClusterAccess, request: Request, check_mode: bool) -> Result:
     if not absent and not noted.unfinished:
         return Result()
     said = [line for each in absent for line in (each.said, *(f"  next:  {command}" for command in each.commands))]
-    embedded = place.home.provider == "kind" and not any(each.on_aws for each in absent)
+    embedded = place.backend.provider == "kind" and not any(each.on_aws for each in absent)
     if not (request.chosen or request.snapshot or embedded) or (in_use and not request.whole):
         empty = f"{place.command('site', start=EMPTY)}  # or start without it, in a new history; the store keeps the old one"
-        raise Conflict("\n".join([f"{place.home.environment} would start without its data, so nothing was changed", *said, f"  next:  {empty}"]))
+        raise Conflict("\n".join([f"{place.backend.environment} would start without its data, so nothing was changed", *said, f"  next:  {empty}"]))
     begins = request.begins and not check_mode and (in_use or noted.unfinished)
     if begins:
         _begin(place, noted, [name for each in absent for name in each.lost], in_use)
-    told = [f"{place.home.environment} starts empty, and this stays as it is: {each.said.strip()}. To bring it back: {each.commands[0]}" for each in absent]
+    told = [f"{place.backend.environment} starts empty, and this stays as it is: {each.said.strip()}. To bring it back: {each.commands[0]}" for each in absent]
     for line in told if not begins else ():
         place.progress(line)
     return Result(in_use or noted.unfinished, begins, told)
@@ -84,7 +84,7 @@ def check(place: ClusterAccess, request: Request, check_mode: bool) -> Result:
 def _refuse_unfinished(place: ClusterAccess, noted: Notes, request: Request) -> None:
     if noted.plan and noted.unfinished and not (request.chosen and request.whole):
         raise Conflict(
-            f"a rebuild of {place.home.environment} has not ended, so services could find half of their data; nothing was changed\n"
+            f"a rebuild of {place.backend.environment} has not ended, so services could find half of their data; nothing was changed\n"
             f"  next:  {place.command('restore', **noted.plan.asked)}  # finish it\n"
             f"  next:  {place.command('site', start=EMPTY)}  # or give it up, and go on with the data that is there"
         )

@@ -74,8 +74,6 @@ def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress)
 
 
 def _place(params: Mapping[str, Any], progress: Progress) -> ClusterAccess:
-    if not params["home"]:
-        raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
     return ClusterAccess(params["site"], StateBackend.of(params["home"]), progress)
 
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Kind, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given, Objectives
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge
@@ -46,11 +46,11 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
     objectives, environment = Given.of(option["backups"]).settings.objectives, option["state"]["environment"]
     began = None
     try:
-        site = site_of(option, progress)
-        began = _began(site)
+        context = context_of(option, progress)
+        began = _began(context)
         sleep = sleep_record.read(Store.of(option["state"]))
         resting = (Verdict.NOT_YET, f"no data changes and none is saved: {sleep.told}")
-        found = [_finding(environment, _BACKUP, resting)] if sleep.told else list(_parts(site, objectives, began, sleep.spans(utc_now())))
+        found = [_finding(environment, _BACKUP, resting)] if sleep.told else list(_parts(context, objectives, began, sleep.spans(utc_now())))
     except SlipwayError as error:
         found = [_finding(environment, _BACKUP, (Verdict.UNKNOWN, error.message))]
     found.append(_finding(environment, DRILL, _drill(option["state"], objectives, began)))
@@ -59,16 +59,16 @@ def backup_status(params: dict[str, Any], check_mode: bool, progress: Progress) 
     return Result([{"subject": one.subject, "check": one.check, "verdict": str(one.verdict), "reason": one.reason} for one in found], attention(found))
 
 
-def _began(site: BackupContext) -> datetime:
-    for history in site.store.histories():
-        if history.name == site.store.history:
+def _began(context: BackupContext) -> datetime:
+    for history in context.store.histories():
+        if history.name == context.store.history:
             began: datetime = history.began
             return began
-    raise NotFound(f"the cluster saves nothing to {site.store.location} yet; run site.yml")
+    raise NotFound(f"the cluster saves nothing to {context.store.location} yet; run site.yml")
 
 
-def _parts(site: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
-    for kind, parts in by_kind(declared(site.results), site):
+def _parts(context: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
+    for kind, parts in by_kind(declared(context.results), context):
         try:
             judged = [judge.backup(kept, objectives, began, utc_now(), nights) for kept in _in_time(kind, parts)]
         except SlipwayError as error:

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import parts
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import site_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Item, Kept, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import options, save, services, task
 from support import kube_api
@@ -104,7 +104,7 @@ def world(tmp_path, monkeypatch):
     with kube_api.running() as api:
         made = World(api, tmp_path)
         monkeypatch.setattr(parts, "kind_of", lambda name, site: made)
-        monkeypatch.setattr(task, "site_of", lambda option, progress, with_store=True: site_of(option, progress, False))
+        monkeypatch.setattr(task, "context_of", lambda option, progress, with_store=True: context_of(option, progress, False))
         monkeypatch.setattr(services.Services, "wait", lambda self, workloads: None)
         yield made
 
@@ -145,7 +145,7 @@ def test_after_a_kill_at_any_step_the_same_or_another_command_succeeds(world, mo
         world.bring(again)
         assert (world.rows["shop-db", ""], world.rows["files", ""], world.pods()) == (rows, rows, PODS)
         assert {7, 8, 9} <= set(world.rows.values())
-        for swap in task.Swaps.of(site_of(world.site, print, False)).journal.read():
+        for swap in task.Swaps.of(context_of(world.site, print, False)).journal.read():
             world.call("backup_copy", name=swap.name, step="delete")
         assert world.rows.keys() == LIVE.keys()
     assert steps > 10

@@ -251,7 +251,7 @@ def test_a_lost_claim_returns_without_the_points_of_its_successor(shop: Shop, mo
     monkeypatch.setattr(task.rebuild, "kept_of", lambda *_: {"shop-files": Kept(points)})
     monkeypatch.setattr(task.rebuild.Rebuild, "_store", None)
     monkeypatch.setattr(task.rebuild.Rebuild, "_swapped", [Part.of(RESULTS["release_result"]["backups"][0])])
-    monkeypatch.setattr(cluster_access.ClusterAccess, "site", lambda *_: None)
+    monkeypatch.setattr(cluster_access.ClusterAccess, "context", lambda *_: None)
     shop.api.put(CLAIM, {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "shop-files", "namespace": "shop"}})
     shop.api.objects[CLAIM]["metadata"]["creationTimestamp"] = "2026-12-03T00:00:00Z"
     for named, point in (("", points[1]), ("a-history", points[2])):
