@@ -15,14 +15,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments, notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Kept, Point, declared, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import bring, save, tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.journal import Swap
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import notes
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import RELEASES, SECRETS, Notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import RELEASES, SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Snapshot, holding
 
 

@@ -25,9 +25,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Bucket
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State
 

@@ -14,10 +14,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import read
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.exchange import SWAPPED
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import RELEASES, SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Part
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import RELEASES, SECRETS, Notes
 
 _CLAIM, _POD, _DEPLOYMENT = BUILT_IN["", "v1", "PersistentVolumeClaim"], BUILT_IN["", "v1", "Pod"], BUILT_IN["apps", "v1", "Deployment"]
 _ANY = "any"

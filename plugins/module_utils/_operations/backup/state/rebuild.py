@@ -19,15 +19,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents, history
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments, notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part, kept_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import bring, journal, tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.services import Services
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import choose, images, live, losses, notes, save
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import choose, images, live, losses, save
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State, moved
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, opened, remembered
 

@@ -17,8 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Given, Settings
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, notes, rebuild
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, rebuild
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
 

@@ -14,9 +14,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ticker impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, history
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save as parts
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import images, live, losses, notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import images, live, losses
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Saved

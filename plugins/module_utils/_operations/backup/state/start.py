@@ -10,10 +10,11 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.backups import final_snapshots
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal, tell
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses, notes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import losses
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import REPOSITORY, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import store as stores

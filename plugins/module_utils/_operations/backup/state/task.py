@@ -13,10 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import rebuild, region, save, start
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import Plan
 
 
 def backup_state(params: dict[str, Any], check_mode: bool, progress: Progress) -> save.Result:

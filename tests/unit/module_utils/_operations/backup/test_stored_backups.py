@@ -11,8 +11,9 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents, history
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import journal
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import contents, notes, region
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import contents, region
 from support import backup_store, stored
 from support.backup_store import Site, quiet
 

@@ -11,8 +11,8 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.choose import RecoveryCatalog, source
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.notes import SECRETS, Notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.saved import Snapshot, expired, holding
 
 MONDAY = datetime(2020, 1, 6, tzinfo=UTC)

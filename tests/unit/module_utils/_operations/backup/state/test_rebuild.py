@@ -25,9 +25,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import cluster_access, live, losses, notes, options, saved, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import cluster_access, live, losses, options, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, ensure, store
 from support import kube_api, vault
