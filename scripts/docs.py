@@ -23,10 +23,17 @@ sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import limits  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema, variables  # noqa: E402
-from support.tree import documentation, module_names, plugin  # noqa: E402  # needs the path that the line above adds
+from support.tree import documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
 
 GENERATED = "<!-- Written by `make docs`; change what it is written from. -->\n"
 SHARED = yaml.safe_load(plugin("doc_fragments", "controller").ModuleDocFragment.DOCUMENTATION)["attributes"]
+STEP = " ".join(yaml.safe_load(plugin("doc_fragments", "step").ModuleDocFragment.DOCUMENTATION)["notes"])
+GENERAL, AWS, STEPS = "General modules", "Modules for AWS", "Steps of Slipway's playbooks"
+PARTS = {
+    GENERAL: "Use these in your own playbooks.",
+    AWS: "Use these in your own playbooks, beside those of amazon.aws.",
+    STEPS: "The playbooks and roles call these for you. They have [fewer promises](../compatibility.md).",
+}
 
 
 def pages() -> dict[Path, str]:
@@ -36,15 +43,28 @@ def pages() -> dict[Path, str]:
     written = {Path("roles") / f"{name}.md": role_page(name, specs) for name, specs in roles.items()}
     written |= {Path("modules") / f"{name}.md": module_page(name, *documents) for name, documents in modules.items()}
     role_lines = [f"| [{name}](roles/{name}.md) | {sentence(specs['main']['short_description'])} |" for name, specs in roles.items()]
-    module_lines = [f"| [{name}](modules/{name}.md) | {sentence(documents[0]['short_description'])} |" for name, documents in modules.items()]
-    index = ["# Reference", "", "| Role | |", "| --- | --- |", *role_lines, "", "| Module | |", "| --- | --- |", *module_lines]
+    index = ["# Reference", "", "| Role | |", "| --- | --- |", *role_lines]
     index += ["", "An inventory has [these variables](inventory.md)."]
     index += ["", "Files and answers have [limits of size and nesting](limits.md)."]
+    for part, text in PARTS.items():
+        rows = [module_row(name) for name in modules if part_of(name) == part]
+        index += ["", f"## {part}", "", text, "", "| Module | |", "| --- | --- |", *rows]
     index += ["", "## Attributes of all modules", "", "| Attribute | Support | |", "| --- | --- | --- |", *attribute_rows(SHARED)]
     written[Path("inventory.md")] = inventory_page()
     written[Path("limits.md")] = limits_page()
     written[Path("README.md")] = "\n".join(index) + "\n"
     return {path: GENERATED + text for path, text in written.items()}
+
+
+def part_of(module: str) -> str:
+    if is_step(module):
+        return STEPS
+    connects = "slipway.platform.aws" in documentation(module).get("extends_documentation_fragment", [])
+    return AWS if connects or module.startswith("aws_") else GENERAL
+
+
+def module_row(name: str) -> str:
+    return f"| [{name}](modules/{name}.md) | {sentence(documentation(name)['short_description'])} |"
 
 
 def limits_page() -> str:
@@ -105,6 +125,7 @@ def module_documents(name: str) -> tuple[dict[str, Any], str, dict[str, Any]]:
 
 def module_page(name: str, document: dict[str, Any], examples: str, returned: dict[str, Any]) -> str:
     lines = [f"# Module {name}", "", sentence(document["short_description"]), "", *paragraphs(document["description"])]
+    lines += ["", STEP] if is_step(name) else []
     lines += ["", "## Options", "", *options_table(document.get("options", {}))]
     lines += ["", "## Attributes", "", "| Attribute | Support | |", "| --- | --- | --- |"]
     lines += attribute_rows({key: value for key, value in document["attributes"].items() if value != SHARED.get(key)})

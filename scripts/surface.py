@@ -1,11 +1,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check the public interface: options and results of modules and roles, playbooks, make targets, inventory variables.
+"""Check the public interface, which docs/compatibility.md describes.
 
 python scripts/surface.py            write the current interface to scripts/surface.json; all of it must stay from then on
 python scripts/surface.py --check    list everything in that file that the checkout lacks or restricts; the exit status is 1 if there is anything
 
-A new module or role needs its entry at once, other new names when they are released.
+A new module or role needs its entry at once, other new names when they are released. Steps of playbooks gain none.
 An intended incompatible change needs a major version: write the file again with it.
 """
 
@@ -14,7 +14,7 @@ from __future__ import annotations
 import json
 import re
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -24,7 +24,8 @@ CHECKOUT = Path(__file__).resolve().parent.parent
 BASELINE = CHECKOUT / "scripts/surface.json"
 sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
-from support.tree import documentation, module_names, plugin  # noqa: E402  # needs the path that the line above adds
+from ansible_collections.slipway.platform.plugins.module_utils._base import verbs  # noqa: E402
+from support.tree import documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
 
 # Maps names such as ``modules/vpc/options/name`` to the properties of an option. Entries without properties only have to exist.
 Surface = dict[str, dict[str, Any]]
@@ -47,7 +48,56 @@ def surface() -> Surface:
     found |= {str(path.relative_to(CHECKOUT)): {} for path in playbooks if path.name not in ("galaxy.yml", "requirements.yml", "vars.yml")}
     found |= {f"make {target}": {} for target in re.findall(r"^([a-z-]+):.*##", (CHECKOUT / "Makefile").read_text(), re.MULTILINE)}
     variables = (yaml.safe_load(path.read_text()) or {} for path in CHECKOUT.glob("inventories/**/*.yml") if path.name != "policy.yml")
-    return found | {f"inventory variable {name}": {} for names in variables for name in names if name != "all"}
+    found |= {f"inventory variable {name}": {} for names in variables for name in names if name != "all"}
+    return found | commands() | extra_variables() | environment_variables() | callbacks()
+
+
+def commands() -> Surface:
+    """Return the verbs of ./slipway and their options."""
+    found: Surface = {}
+    for name, verb in verbs.VERBS.items():
+        found[f"verbs/{name}"] = {"choices": list(verb.choices)} if verb.choices else {}
+        for flag, option in verb.options.items():
+            taken: dict[str, Any] = {"type": "str" if option.value else "bool"}
+            taken |= {"choices": list(option.choices)} if option.choices else {}
+            spellings = [f"--{flag}", f"-{option.short}"] if option.short else [f"--{flag}"]
+            found |= {f"verbs/{name}/options/{spelling}": taken for spelling in spellings}
+    return found
+
+
+def extra_variables() -> Surface:
+    """Return the -e options that a page, the head of a playbook or a verb names, and that the code reads."""
+    named = set(re.findall(r"-e (\w+)=", text_of("README.md", "docs/*.md", "*.yml", "playbooks/*.yml")))
+    for verb in verbs.VERBS.values():
+        for play in verb.plays:
+            named |= {play.word, *play.fixed, *verb.variables(play).values()} - set(verbs.FLAGS)
+    code = text_of("playbooks/**/*.yml", "roles/**/*.yml", "plugins/callback/*.py", "plugins/lookup/*.py")
+    read = set(re.findall(r"\w+", re.sub(r"(?m)^ *#.*", "", code)))
+    return {f"-e {name}": {} for name in named & read}
+
+
+def environment_variables() -> Surface:
+    code = text_of("plugins/**/*.py", "playbooks/**/*.yml", "roles/**/*.yml", "inventories/**/*.yml")
+    return {f"environment variable {name}": {} for name in re.findall(r"\bSLIPWAY_[A-Z_]+", code)}
+
+
+def callbacks() -> Surface:
+    found: Surface = {}
+    for path in CHECKOUT.glob("plugins/callback/*.py"):
+        document = yaml.safe_load(plugin("callback", path.stem).DOCUMENTATION)
+        found |= {f"callbacks/{path.stem}": {}, **options(f"callbacks/{path.stem}", document.get("options"))}
+    return found
+
+
+def text_of(*patterns: str) -> str:
+    return "\n".join(path.read_text() for pattern in patterns for path in CHECKOUT.glob(pattern))
+
+
+def promises(before: Surface, now: Surface, steps: Collection[str]) -> Surface:
+    """Return what must keep working from now on. Steps of playbooks keep their promises, and gain none."""
+    of_steps = {name for name in now if name.startswith("modules/") and name.split("/")[1] in steps}
+    kept = {name: before[name] for name in of_steps & before.keys()}
+    return kept | {name: taken for name, taken in now.items() if name not in of_steps}
 
 
 def options(owner: str, spec: Mapping[str, Any] | None) -> Surface:
@@ -102,12 +152,13 @@ def narrowed(name: str, before: Mapping[str, Any], now: Mapping[str, Any]) -> It
 
 
 def main(arguments: list[str]) -> int:
-    now = surface()
+    before, now = json.loads(BASELINE.read_text()), surface()
     if arguments != ["--check"]:
+        now = promises(before, now, list(filter(is_step, module_names())))
         lines = (f"{json.dumps(name)}: {json.dumps(taken, sort_keys=True)}" for name, taken in sorted(now.items()))
         BASELINE.write_text("{\n" + ",\n".join(lines) + "\n}\n")
         return 0
-    found = list(breaks(json.loads(BASELINE.read_text()), now))
+    found = list(breaks(before, now))
     if found:
         print(*found, "Users' programs depend on this: keep the old way working, too (docs/compatibility.md).", sep="\n")
     return bool(found)

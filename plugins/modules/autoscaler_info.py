@@ -36,7 +36,7 @@ options:
     type: str
     choices: ["off", minimal, full]
     default: "off"
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

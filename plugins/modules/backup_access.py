@@ -12,7 +12,7 @@ author: Slipway maintainers (@slipway)
 description:
   - Ensures the namespace and a Secret with the repository's own password. A folder also gets a claim, and a bucket of AWS an identity on EKS.
   - Returns the parts that a pod needs. They contain no secret, and work with any user.
-extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller, slipway.platform.step]
 options:
   namespace:
     description: Namespace of the pods.

@@ -40,7 +40,7 @@ options:
         type: list
         elements: str
         default: []
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Checks the settings, the masks and the source, and copies nothing.

@@ -25,7 +25,7 @@ options:
     type: str
     default: list
     choices: [list, swap, drop, delete]
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Checks the name, and changes nothing.

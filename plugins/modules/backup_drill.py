@@ -31,7 +31,7 @@ options:
     description: Seconds in which the services must start on the copies.
     type: int
     default: 600
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Opens the store, and checks claims and secrets. It restores nothing, and returns no outcome.

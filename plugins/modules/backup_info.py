@@ -11,7 +11,7 @@ version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
   - Shows for each part the moments and points to which it can return, and the old data that restores have kept.
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

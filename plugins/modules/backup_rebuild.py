@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - C(playbooks/rebuild.yml) runs the roles between these steps. Each step can be repeated, and none deletes data or a backup.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   step:
     description: The step, in this order.

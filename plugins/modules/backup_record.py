@@ -21,7 +21,7 @@ options:
   path:
     description: File for a copy of the envelope.
     type: path
-extends_documentation_fragment: [slipway.platform.store, slipway.platform.signer.optional, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.store, slipway.platform.signer.optional, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

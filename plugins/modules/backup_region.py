@@ -11,7 +11,7 @@ version_added: 0.1.0
 description:
   - C(playbooks/failover.yml) runs these steps around a rebuild. Each can be repeated, and none calls the lost region.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   step:
     description: The step. For those after V(choose), O(site) and O(home) must name the standby region.

@@ -21,7 +21,7 @@ options:
     description: Accept a copy in which the check finds damage.
     type: bool
     default: false
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Shows the state to which each part would return, and restores nothing.

@@ -27,7 +27,7 @@ options:
       - Without a pending migration, it does nothing.
     type: list
     elements: dict
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Chooses the parts, and saves nothing.

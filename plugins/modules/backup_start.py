@@ -12,7 +12,7 @@ description:
   - Looks for data that the environment lacks, and that the backup store or a final snapshot of RDS has. Names it, and the command that brings it back.
   - On AWS and on an existing cluster, the task then fails unless O(start) or O(snapshot) is given. On the embedded cluster it succeeds.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   start:
     description: With V(empty), go on without the data.

@@ -13,7 +13,7 @@ description:
   - Copies the released images to the second registry, if the settings name one.
   - Saves no state of an environment that has lost its secrets or its history of releases, or whose rebuild has not ended.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   point:
     description: Save in any case, under this name, to which a rebuild can return.

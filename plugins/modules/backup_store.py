@@ -13,7 +13,7 @@ description:
   - Generates the password of a new store, keeps it in the environment's secret store, and writes it beside the backups, encrypted for each recipient.
   - Begins a history if the cluster has none in this store. Mounts a folder in the nodes of the embedded cluster.
   - Fails before it writes if the key is wrong, or the store is full, unreachable, gone or another environment's.
-extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller, slipway.platform.step]
 options:
   state:
     description:

@@ -27,7 +27,7 @@ options:
     description: Fail if Velero is missing or can't use its location. Otherwise, only warn.
     type: bool
     default: true
-extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.backups, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Writes nothing, and does not wait for Velero.

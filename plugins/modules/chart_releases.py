@@ -59,7 +59,7 @@ options:
     type: list
     elements: str
     default: []
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Unlocks nothing.

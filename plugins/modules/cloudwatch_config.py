@@ -93,7 +93,7 @@ options:
       secret_file:
         description: Refused, because SNS does not need it.
         type: path
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only computes.

@@ -13,7 +13,7 @@ description:
     It also fails if that record can't be written.
   - Without a policy, it does nothing, unless O(always) is set.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   policy:
     description: The environment's policy. The file need not exist.

@@ -12,7 +12,7 @@ description:
   - Writes the settings that C(./slipway) needs into a file, so that it starts without Ansible. The file counts until the inventory changes.
   - The file is a cache and has no secret. The task never reports a change.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   path:
     description: The file.

@@ -27,6 +27,7 @@ options:
 extends_documentation_fragment:
   - slipway.platform.aws
   - slipway.platform.controller
+  - slipway.platform.step
 attributes:
   check_mode:
     description: Only reads.

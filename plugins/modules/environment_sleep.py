@@ -13,7 +13,7 @@ description:
   - The cluster keeps a record of all that was running. Each step may be repeated, and V(begin) and V(start) may follow any other step.
   - Volumes are not touched. Workloads that were stopped or suspended before the sleep stay so after it.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   step:
     description: The step to carry out.

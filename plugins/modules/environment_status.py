@@ -67,7 +67,7 @@ options:
     description: Whether the environment clones data, and so may keep old copies although it has no backups.
     type: bool
     default: false
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.site, slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads, and updates this machine's copies of the ledger and the plans.

@@ -51,7 +51,7 @@ options:
     description: Provider of external-dns that must get the records, such as V(aws). If empty, any provider fits.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

@@ -37,7 +37,7 @@ options:
     type: str
     choices: [present, absent]
     default: present
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

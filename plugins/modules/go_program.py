@@ -17,7 +17,7 @@ description:
   - Compiles each program once for the same source and caches it below C($XDG_CACHE_HOME/slipway), so a second checkout compiles nothing.
   - If several runs start at the same time, the first compiles the program and the others wait. So a task with C(async) and C(poll=0) can start early.
   - The programs need no libraries of the system, so they run in any image of the same architecture.
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   async:
     support: full

@@ -31,7 +31,7 @@ options:
     description: Its domain. Those of the guests lie below it.
     type: str
     required: true
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

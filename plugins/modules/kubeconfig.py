@@ -13,7 +13,7 @@ description:
   - It has the credentials with which this machine reaches the cluster, and only this user can read it.
     For EKS it has none, and a program beside it makes tokens.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   path:
     description: The file. If it exists and has anything else, the task fails.

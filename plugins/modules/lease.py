@@ -15,7 +15,7 @@ description:
   - With the Lease, the state folder is brought up to date, and files that only this machine has are stored in the cluster.
   - If there is no cluster yet, nothing is taken.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   state:
     description: With V(released), the run goes on without the Lease, for example to remove the cluster.

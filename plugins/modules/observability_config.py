@@ -176,7 +176,7 @@ options:
         suboptions:
           namespace: {description: "Namespace that Grafana's sidecar watches. If empty, O(monitoring_namespace).", type: str, default: ""}
           labels: {description: Labels that the sidecar looks for., type: dict, default: {grafana_dashboard: "1"}}
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only computes.

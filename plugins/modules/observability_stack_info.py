@@ -72,7 +72,7 @@ options:
     description: Seconds to wait for O(targets).
     type: int
     default: 300
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

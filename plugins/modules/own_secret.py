@@ -12,7 +12,7 @@ author: Slipway maintainers (@slipway)
 description:
   - Stores the value as the entry C(value) of a secret. The role C(secrets) delivers it. The value is never returned, shown in a diff or logged.
   - If the store belongs into a cluster that does not exist yet, the value waits in a private file, which that role moves into the store.
-extends_documentation_fragment: [slipway.platform.own_secrets, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.own_secrets, slipway.platform.controller, slipway.platform.step]
 options:
   name:
     description: Name of the secret in the store. Give this or O(secrets).

@@ -12,7 +12,7 @@ author: Slipway maintainers (@slipway)
 description:
   - Looks at the items with C(own) or C(file). One has a value if the store has it, or if its file exists.
   - If the store can't be asked, the task warns, and counts no secret as missing.
-extends_documentation_fragment: [slipway.platform.own_secrets, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.own_secrets, slipway.platform.controller, slipway.platform.step]
 options:
   secrets:
     description: The environment's secrets, in the format of C(secrets_wanted).

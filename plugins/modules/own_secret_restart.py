@@ -12,7 +12,7 @@ author: Slipway maintainers (@slipway)
 description:
   - Starts a rolling update of each Deployment whose pods have another version of the secret than the delivered one, and waits until all its users are ready.
   - Nothing else about the pods changes. Scheduled jobs read the secret at each run.
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 options:
   kubeconfig:
     description: Kubeconfig of the cluster.

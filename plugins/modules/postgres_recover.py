@@ -30,7 +30,7 @@ options:
     description: File with the login for the image's registry. Empty if the nodes pull with their own permissions.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.backups]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.backups, slipway.platform.step]
 attributes:
   check_mode:
     description: Reports a change unless the server serves.

@@ -29,7 +29,7 @@ options:
     description: Namespace of the server.
     type: str
     default: postgres
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

@@ -141,7 +141,7 @@ options:
       - The environment's own folder. If it does not exist, it is created after all other checks have passed, accessible to this user only.
       - A C(.gitignore) in the folder keeps all of it out of git, unless the folder already has one.
     type: path
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads; in check mode the lock is not taken and the folder is not created.

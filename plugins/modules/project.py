@@ -41,7 +41,7 @@ options:
     description: GitHub's number of O(repository). The same tokens contain it.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

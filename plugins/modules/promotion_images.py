@@ -34,7 +34,7 @@ options:
     description: Services of the last release that a run applied itself (C(release_result.services)). It shows whether a build came after the last promotion.
     type: dict
     default: {}
-extends_documentation_fragment: [slipway.platform.trusted_keys, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.trusted_keys, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

@@ -21,7 +21,7 @@ options:
     description: Person or pipeline that applied them.
     type: str
     required: true
-extends_documentation_fragment: [slipway.platform.store, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.store, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

@@ -51,7 +51,7 @@ options:
     description: Whether to go on if the cluster of O(store) can't be asked, with the files of this machine.
     type: bool
     default: false
-extends_documentation_fragment: [slipway.platform.store, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.store, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

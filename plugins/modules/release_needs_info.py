@@ -42,7 +42,7 @@ options:
     type: bool
     default: false
     version_added: 0.1.0
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

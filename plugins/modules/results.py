@@ -14,7 +14,7 @@ description:
   - A file is only written if its value has changed. The files are readable by this user only.
   - With O(home), the results, the records of images, the local CA and the local registry's credentials are stored in the cluster, too.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   state:
     description: With V(absent), the results and plans are removed from the cluster of O(home), and no file is touched. The ledger stays.

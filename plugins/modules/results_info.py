@@ -14,7 +14,7 @@ description:
   - A damaged file is ignored with a warning, because the next run of its role writes it again.
   - With O(home), the state folder is first brought up to date from the cluster. It is a cache, so check mode does that, too.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
   directory:
     description: Folder with the files. If it does not exist, the result is empty.

@@ -19,7 +19,7 @@ options:
   vmalert:
     description: Path of the program. Leave it out if the environment runs no vmalert; a warning then names the files that nothing evaluates.
     type: path
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads. Warns if the program is not compiled yet.

@@ -13,7 +13,7 @@ description:
   - A description is C(score.yaml), the files that it names, the folder C(observability), and the digests of the images that it names by tag.
   - It comes from the environment, which keeps it with each release, and not from the checkout. It is an OCI referrer, so a promotion copies it.
   - It counts only with a signed hash. For that, give RV(releases) to M(slipway.platform.promotion_statement) and M(slipway.platform.promotion_record).
-extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store, slipway.platform.controller, slipway.platform.step]
 options:
   images:
     description: The images, by digest, that get their description. Those that do not run are skipped.

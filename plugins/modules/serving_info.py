@@ -13,7 +13,7 @@ description:
   - In an environment that has received a promotion, returns the image of each service that runs, and the C(score.yaml) that was released with it.
   - For a promotion, it returns the descriptions that the previous environment verified. For a rollback, it returns the services of the ledger's record.
   - If the cluster gives no answer, it warns and uses the records on this machine.
-extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

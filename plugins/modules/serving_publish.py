@@ -44,7 +44,12 @@ options:
     description: Place of the repositories with O(moving_tags), as C(registry) or C(registry/folder).
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.serving, slipway.platform.signer.optional, slipway.platform.store, slipway.platform.controller]
+extends_documentation_fragment:
+  - slipway.platform.serving
+  - slipway.platform.signer.optional
+  - slipway.platform.store
+  - slipway.platform.controller
+  - slipway.platform.step
 attributes:
   check_mode:
     support: partial

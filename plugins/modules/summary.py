@@ -67,7 +67,7 @@ options:
     description: Path of the JSON document. It is not written in check mode.
     type: path
     required: true
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Prints the summary and writes nothing.

@@ -44,7 +44,7 @@ options:
     description: Seconds to wait for all services. A failed migration ends the wait.
     type: int
     default: 0
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

@@ -91,6 +91,11 @@ def documentation(name: str) -> dict[str, Any]:
     return document
 
 
+def is_step(name: str) -> bool:
+    """Return whether a module is marked as a step of our playbooks."""
+    return "slipway.platform.step" in documentation(name).get("extends_documentation_fragment", [])
+
+
 def tasks_of(path: Path) -> Iterator[dict[str, Any]]:
     """Every task of a file, those in plays and blocks too."""
 

@@ -18,7 +18,7 @@ from botocore import xform_name
 from jinja2 import Environment, TemplateSyntaxError, nodes
 from support.documents import calls, commands
 from support.playbooks import ansible_playbook
-from support.tree import CHECKOUT, load_yaml, module_names, project_files, relative
+from support.tree import CHECKOUT, is_step, load_yaml, module_names, project_files, relative
 
 PLAYBOOKS = [path for path in project_files() if relative(path).startswith("playbooks/") and path.suffix == ".yml"]
 
@@ -126,5 +126,6 @@ def test_changelog_and_version_added_agree_with_the_collection() -> None:
 
 def test_the_promise_of_compatibility_covers_each_module_and_role() -> None:
     guarded = json.loads((CHECKOUT / "scripts/surface.json").read_text())
-    public = [*(f"modules/{name}" for name in module_names()), *(f"roles/{path.parent.name}/main" for path in CHECKOUT.glob("roles/*/tasks"))]
-    assert [name for name in public if name not in guarded] == [], "run python scripts/surface.py"
+    modules = [f"modules/{name}" for name in module_names() if not is_step(name)]
+    public = [*modules, *(f"roles/{path.parent.name}/main" for path in CHECKOUT.glob("roles/*/tasks"))]
+    assert [name for name in public if name not in guarded] == [], "run python scripts/surface.py, or mark the module as a step"

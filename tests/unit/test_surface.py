@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import importlib.util
+import json
 from pathlib import Path
 from typing import Any
 
@@ -47,3 +48,20 @@ def test_additions_and_newer_versions_are_no_break(tool: Any) -> None:
     more = {"modules/tide/options/day": {"type": "str"}, "modules/wind": {}, "modules/wind/options/from": {"type": "str", "required": True}}
     now = {**before, **more, NAME: wider, "roles/sea/main/options/sea_version": {"type": "str", "default": "2"}}
     assert list(tool.breaks(before, now)) == []
+
+
+def test_a_step_keeps_its_promises_and_gains_none(tool: Any) -> None:
+    before = {"modules/tide": {}, NAME: PLACE}
+    more = {"modules/tide/options/day": {"type": "str"}, "modules/wind": {}, "modules/tides": {}}
+    now = {**before, **more, NAME: {**PLACE, "type": "raw"}}
+    assert tool.promises(before, now, ["tide", "wind"]) == {**before, "modules/tides": {}}
+
+
+def test_what_people_type_is_guarded(tool: Any) -> None:
+    now = tool.commands() | tool.extra_variables() | tool.environment_variables() | tool.callbacks()
+    guarded = json.loads(tool.BASELINE.read_text())
+    typed = ("verbs/logs/options/-f", "-e candidate", "environment variable SLIPWAY_OUTPUT", "callbacks/report")
+    for name in typed:
+        without = {other: taken for other, taken in now.items() if other != name}
+        assert f"{name} is gone" in tool.breaks(guarded, without)
+        assert f"{name} is gone" not in tool.breaks(guarded, now)
