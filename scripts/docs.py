@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write docs/reference and the schema of inventories from the documentation of roles and modules (meta/argument_specs.yml, DOCUMENTATION).
+"""Write docs/reference, the schema of inventories and the table of packages from the documentation in the code.
 
 python scripts/docs.py            update changed pages, and remove pages whose role or module no longer exists
 python scripts/docs.py --check    only list these pages; the exit status is 1 if there are any
@@ -8,10 +8,12 @@ python scripts/docs.py --check    only list these pages; the exit status is 1 if
 
 from __future__ import annotations
 
+import ast
 import json
 import re
 import sys
 from collections.abc import Iterator
+from configparser import ConfigParser
 from pathlib import Path
 from typing import Any
 
@@ -23,11 +25,13 @@ sys.path[:0] = [str(CHECKOUT / "tests"), str(CHECKOUT / "collections")]
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import limits  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema, variables  # noqa: E402
-from support.tree import documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
+from support.tree import CORE, documentation, is_step, module_names, plugin  # noqa: E402  # needs the path that the line above adds
 
 GENERATED = "<!-- Written by `make docs`; change what it is written from. -->\n"
 SHARED = yaml.safe_load(plugin("doc_fragments", "controller").ModuleDocFragment.DOCUMENTATION)["attributes"]
 STEP = " ".join(yaml.safe_load(plugin("doc_fragments", "step").ModuleDocFragment.DOCUMENTATION)["notes"])
+ARCHITECTURE = CHECKOUT / "docs/architecture.md"
+TABLE_BEGINS = "<!-- `make docs` writes the rest from each `__init__.py`. -->\n"
 GENERAL, AWS, STEPS = "General modules", "Modules for AWS", "Steps of Slipway's playbooks"
 PARTS = {
     GENERAL: "Use these in your own playbooks.",
@@ -65,6 +69,27 @@ def part_of(module: str) -> str:
 
 def module_row(name: str) -> str:
     return f"| [{name}](modules/{name}.md) | {sentence(documentation(name)['short_description'])} |"
+
+
+def architecture_page() -> str:
+    """Return the page with a row for each package, in the order of the layers."""
+    rules = ConfigParser()
+    rules.read(CHECKOUT / ".importlinter")
+    code = {name: (CHECKOUT / f"plugins/modules/{name}.py").read_text() for name in module_names()}
+    lines = ["", "| Package | Purpose | Modules |", "| --- | --- | --- |"]
+    for folder in rules["importlinter:contract:layers"]["layers"].split():
+        lines.append(f"| **`{folder}`** | **{purpose(CORE / folder)}** | |")
+        for package in sorted(path.parent for path in (CORE / folder).glob("*/__init__.py")):
+            said = f"# Code: {package.relative_to(CHECKOUT)}/"
+            modules = ", ".join(f"`{name}`" for name, text in code.items() if said in text)
+            lines.append(f"| {indent(1)}`{package.name}` | {purpose(package)} | {modules} |")
+    return ARCHITECTURE.read_text().partition(TABLE_BEGINS)[0] + TABLE_BEGINS + "\n".join(lines) + "\n"
+
+
+def purpose(package: Path) -> str:
+    """Return the first sentence of a package's docstring."""
+    docstring = ast.get_docstring(ast.parse((package / "__init__.py").read_text())) or ""
+    return re.split(r"(?<=\.) ", " ".join(docstring.split()))[0].replace("``", "`")
 
 
 def limits_page() -> str:
@@ -198,6 +223,7 @@ def markdown(text: str) -> str:
 
 def main(check: bool) -> int:
     wanted = {TARGET / path: text for path, text in pages().items()} | {TARGET.parent / "inventory.schema.json": inventory_schema()}
+    wanted[ARCHITECTURE] = architecture_page()
     stale = [path for path in TARGET.rglob("*.md") if path not in wanted]
     different = [path for path, text in wanted.items() if not path.exists() or path.read_text() != text]
     for path in sorted(stale + different):
