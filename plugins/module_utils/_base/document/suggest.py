@@ -4,9 +4,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from itertools import takewhile
 from operator import eq
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
 _LONGEST = 100  # characters; a longer word is no typing error
 _COMPARED = 30  # candidates per word: a file may have thousands of names and as many errors
@@ -62,3 +64,14 @@ def _alike(left: str, right: str) -> int:
 
 def _plain(word: str) -> str:
     return word.lower().replace("_", "").replace("-", "")
+
+
+def one_of(kind: str, word: str, known: Collection[str]) -> str:
+    """Return the word if it is known; for "", the only known one."""
+    if word in known:
+        return word
+    if word:
+        raise InvalidInput(f"there is no {kind} `{word}`; {did_you_mean(word, known) or 'there is none at all'}")
+    if len(known) != 1:
+        raise InvalidInput(f"name the {kind}: {', '.join(sorted(known)) or 'there is none yet'}")
+    return next(iter(known))

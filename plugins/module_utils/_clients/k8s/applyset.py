@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Key, Kind, Object
 
 PART_OF = "applyset.kubernetes.io/part-of"
 _ID = "applyset.kubernetes.io/id"
@@ -27,7 +27,6 @@ _NAMESPACES = "applyset.kubernetes.io/additional-namespaces"
 FORMAT = stored.Format("ApplySet parent")
 TOOLING = "slipway/v1"
 PARENT_TYPE = "slipway.platform/applyset"
-_SECRET = BUILT_IN["", "v1", "Secret"]
 
 
 @dataclass(frozen=True)
@@ -77,7 +76,7 @@ class ApplySet:
 
     def read(self, client: Client) -> Scope | None:
         """Return the scope recorded in the parent, or None if the set was never applied. Raise ``Conflict`` if another tool manages the parent."""
-        live = client.get(_SECRET, self.namespace, self.parent_name)
+        live = client.get(SECRET, self.namespace, self.parent_name)
         if live is None:
             return None
         annotations = live["metadata"].get("annotations") or {}
@@ -91,7 +90,7 @@ class ApplySet:
         return Scope(_words(annotations.get(_KINDS, "")), _words(annotations.get(_NAMESPACES, "")) | {self.namespace})
 
     def write(self, client: Client, scope: Scope) -> None:
-        client.apply(_SECRET, self.parent(scope), force=True)
+        client.apply(SECRET, self.parent(scope), force=True)
 
     def members(self, client: Client, scope: Scope, known: Iterable[Kind]) -> dict[Key, Object]:
         """Return all live members within a scope by key. Kinds in ``known`` need no discovery."""

@@ -13,13 +13,14 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from pathlib import Path
 from typing import TypeVar
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, InvalidInput, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import Answer, Transport
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import Answer, Transport, connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubeconfig import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.responses import error_of
@@ -66,6 +67,19 @@ class Client:
         self._threads = threads
         self._lock = threading.Lock()
         self._kinds: dict[tuple[str, str], dict[str, Kind] | None] = {}
+
+    @classmethod
+    def open(
+        cls,
+        kubeconfig: Path | str,
+        *,
+        context: str = "",
+        connections: int = 16,
+        clock: Callable[[], float] = time.monotonic,
+        sleep: Callable[[float], None] = time.sleep,
+    ) -> Client:
+        """Return a client for a context of a kubeconfig, by default the current one. This sends no request."""
+        return cls(connect(Path(kubeconfig), connections, context), clock=clock, sleep=sleep)
 
     @property
     def access(self) -> Access:

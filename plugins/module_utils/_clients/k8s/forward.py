@@ -19,10 +19,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import ENDPOINT_SLICE, SERVICE
 
 _NAME = re.compile(r"([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?")
-_SERVICE, _SLICE = BUILT_IN["", "v1", "Service"], BUILT_IN["discovery.k8s.io", "v1", "EndpointSlice"]
 _DATA = b"\0"  # the channel; the next one has errors
 _SECONDS = 10.0
 
@@ -52,7 +51,7 @@ def connect(client: Client, service: Service) -> socket.socket:
 
 def _endpoint(client: Client, service: Service) -> tuple[str, int]:
     """Return a ready pod and its port. It is the same one for all requests, since replicas of a store differ slightly."""
-    what, found = f"Service {service.namespace}/{service.name}", client.get(_SERVICE, service.namespace, service.name)
+    what, found = f"Service {service.namespace}/{service.name}", client.get(SERVICE, service.namespace, service.name)
     if found is None:
         raise NotFound(f"{what} does not exist")
     names = {port["port"]: port.get("name", "") for port in found["spec"].get("ports") or []}
@@ -60,7 +59,7 @@ def _endpoint(client: Client, service: Service) -> tuple[str, int]:
         raise NotFound(f"{what} has no port {service.port}; it has {', '.join(map(str, names)) or 'none'}")
     ready = [
         (endpoint["targetRef"]["name"], port["port"])
-        for piece in client.find(_SLICE, service.namespace, f"kubernetes.io/service-name={service.name}")
+        for piece in client.find(ENDPOINT_SLICE, service.namespace, f"kubernetes.io/service-name={service.name}")
         for port in piece.get("ports") or []
         for endpoint in piece.get("endpoints") or []
         if port.get("name", "") == names[service.port] and endpoint.get("conditions", {}).get("ready") and "targetRef" in endpoint

@@ -39,6 +39,13 @@ class Kind:
         scope = f"/namespaces/{quote(namespace)}" if self.namespaced and namespace else ""
         return f"{root}{scope}/{self.plural}" + (f"/{quote(name, safe='/')}" if name else "")
 
+    def manifest(self, name: str, namespace: str = "", labels: Mapping[str, str] | None = None, **body: Any) -> Object:
+        """Return an object of this kind. ``body``: the fields beside ``metadata``."""
+        metadata: Object = {"name": name}
+        metadata |= {"namespace": namespace} if namespace else {}
+        metadata |= {"labels": dict(labels)} if labels else {}
+        return {"apiVersion": self.api_version, "kind": self.kind, "metadata": metadata, **body}
+
 
 @dataclass(frozen=True, order=True)
 class Key:
@@ -100,6 +107,31 @@ BUILT_IN: Mapping[tuple[str, str, str], Kind] = {
     ),
 }
 
+BY_NAME: Mapping[str, Kind] = {kind.kind: kind for kind in BUILT_IN.values()}
+
+API_SERVICE = BY_NAME["APIService"]
+AUTOSCALER = BY_NAME["HorizontalPodAutoscaler"]
+CLAIM = BY_NAME["PersistentVolumeClaim"]
+CONFIG_MAP = BY_NAME["ConfigMap"]
+CRON_JOB = BY_NAME["CronJob"]
+DAEMON_SET = BY_NAME["DaemonSet"]
+DEFINITION = BY_NAME["CustomResourceDefinition"]
+DEPLOYMENT = BY_NAME["Deployment"]
+ENDPOINT_SLICE = BY_NAME["EndpointSlice"]
+JOB = BY_NAME["Job"]
+NAMESPACE = BY_NAME["Namespace"]
+NETWORK_POLICY = BY_NAME["NetworkPolicy"]
+NODE = BY_NAME["Node"]
+POD = BY_NAME["Pod"]
+REPLICA_SET = BY_NAME["ReplicaSet"]
+SECRET = BY_NAME["Secret"]
+SERVICE = BY_NAME["Service"]
+STATEFUL_SET = BY_NAME["StatefulSet"]
+STORAGE_CLASS = BY_NAME["StorageClass"]
+VOLUME = BY_NAME["PersistentVolume"]
+
+GATEWAY = Kind("gateway.networking.k8s.io", "v1", "Gateway", "gateways", True)
+HTTP_ROUTE = Kind("gateway.networking.k8s.io", "v1", "HTTPRoute", "httproutes", True)
 KUSTOMIZATION = Kind("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", True)
 HELM_RELEASE = Kind("helm.toolkit.fluxcd.io", "v2", "HelmRelease", "helmreleases", True)
 FLUX_TREE = "slipway.platform/tree"
@@ -139,6 +171,11 @@ def wave(kind: Kind) -> int:
     if kind.kind in _WORKLOAD_KINDS or (kind.group, kind.version, kind.kind) not in BUILT_IN:
         return WORKLOADS
     return CONFIGURATION
+
+
+def kind_of(manifest: Object) -> Kind:
+    """Return the kind of an object. Raise ``KeyError`` if it is not built in."""
+    return BUILT_IN[*split_api_version(manifest["apiVersion"]), manifest["kind"]]
 
 
 def pod_of(manifest: Object) -> Object | None:

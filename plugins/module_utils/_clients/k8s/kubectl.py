@@ -10,14 +10,14 @@ import subprocess
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import IO, Any
+from typing import IO
 from urllib.parse import urlencode
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-
-Object = dict[str, Any]
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, primaries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
 _GROUPS = {"deployments": "apis/apps/v1", "cronjobs": "apis/batch/v1", "networkpolicies": "apis/networking.k8s.io/v1"}
 _DEADLINE = "--request-timeout=30s"
@@ -49,8 +49,24 @@ class Kubectl:
         answer: Object = read_json(self.call("get", "--raw", self.path(plural, name, namespace, **query)), f"the answer for {plural}")
         return answer
 
-    def items(self, plural: str, labels: str = "", namespace: str = "") -> list[Object]:
-        return list(self.get(plural, namespace=namespace, labelSelector=labels)["items"] or ())
+    def items(self, plural: str, selector: str = "", namespace: str = "") -> list[Object]:
+        return list(self.get(plural, namespace=namespace, labelSelector=selector)["items"] or ())
+
+    def workloads(self, service: str, plurals: Sequence[str] = ("deployments", "cronjobs")) -> dict[str, Object]:
+        """Return the workload of each process in the release. A new version that a rollout still judges is left out."""
+
+        def named(name: str) -> Object | None:
+            return next(iter(self.items("deployments", f"{labels.NAME}={name}")), None)
+
+        listed = (each for plural in plurals for each in self.items(plural, labels.selector(service)))
+        found = {
+            labels.process(labels.of(each)): each
+            for each in primaries.serving(listed, named)
+            if labels.of(labels.template(each)).get(labels.COMPONENT) != labels.NEXT
+        }
+        if not found:
+            raise NotFound(f"{service} has no release in the namespace {self.namespace}: release it first")
+        return found
 
     def create(self, plural: str, manifest: Object, keep: Sequence[int] = ()) -> Object:
         """``keep``: descriptors that stay open until kubectl has ended."""

@@ -1,19 +1,30 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the pods and workloads of a service, and of one of its processes, by their labels."""
+"""The keys of labels, and the selectors that find the objects of a service and of its processes."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping
+from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import INSTANCE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
-NAME, COMPONENT, PROCESS = "app.kubernetes.io/name", "app.kubernetes.io/component", "slipway.platform/process"
+NAME = "app.kubernetes.io/name"
+INSTANCE = "app.kubernetes.io/instance"
+COMPONENT = "app.kubernetes.io/component"
+VERSION = "app.kubernetes.io/version"
+PART_OF = "app.kubernetes.io/part-of"
 MANAGED = "app.kubernetes.io/managed-by"
+OURS = f"{MANAGED}=slipway"
+"""The selector of all that Slipway manages."""
+NAMESPACE_NAME = "kubernetes.io/metadata.name"
+SERVICE_NAME = "kubernetes.io/service-name"
+HOSTNAME = "kubernetes.io/hostname"
+ZONE = "topology.kubernetes.io/zone"
+ENFORCE = "pod-security.kubernetes.io/enforce"
+ENVIRONMENT = "slipway.platform/environment"
+PROCESS = "slipway.platform/process"
+"""The label of the objects and pods of a further process or a scheduled job, with its name."""
 ASLEEP = "slipway.platform/asleep"
 """The label of the Deployment that marks a sleeping environment."""
 WEB, RUN, NEXT = "web", "run", "next"
@@ -23,11 +34,17 @@ COMPONENTS = {WEB: ("service", NEXT), "migrate": ("migration",), RUN: (RUN,)}
 
 def selector(service: str) -> str:
     """Select the objects of a service; with "", of all. Flagger changes the name in the labels of its pods, but not the instance."""
-    return f"{MANAGED}=slipway," + (f"{INSTANCE}={service}" if service else NAME)
+    return f"{OURS}," + (f"{INSTANCE}={service}" if service else NAME)
 
 
-def of(found: Object) -> dict[str, str]:
-    return dict(found["metadata"].get("labels") or {})
+def matching(labels: Mapping[str, str]) -> str:
+    """Return the selector for objects with all these labels."""
+    return ",".join(f"{key}={value}" for key, value in labels.items())
+
+
+def of(found: Mapping[str, Any]) -> dict[str, str]:
+    """Return a copy of the labels of an object or a template."""
+    return dict((found.get("metadata") or {}).get("labels") or {})
 
 
 def process(labels: Mapping[str, str]) -> str:
@@ -35,35 +52,7 @@ def process(labels: Mapping[str, str]) -> str:
     return labels.get(PROCESS) or next((name for name, components in COMPONENTS.items() if component in components), component)
 
 
-def choose(kind: str, word: str, known: Collection[str]) -> str:
-    """Return the word if it is known; for "", the only known one."""
-    if word in known:
-        return word
-    if word:
-        raise InvalidInput(f"there is no {kind} `{word}`; {did_you_mean(word, known) or 'there is none at all'}")
-    if len(known) != 1:
-        raise InvalidInput(f"name the {kind}: {', '.join(sorted(known)) or 'there is none yet'}")
-    return next(iter(known))
-
-
-def workloads(kubectl: Kubectl, service: str, plurals: Sequence[str] = ("deployments", "cronjobs")) -> dict[str, Object]:
-    """Return the workload of each process in the release. A new version that a rollout still judges is left out."""
-
-    def named(name: str) -> Object | None:
-        return next(iter(kubectl.items("deployments", f"{NAME}={name}")), None)
-
-    serving = primaries.serving((each for plural in plurals for each in kubectl.items(plural, selector(service))), named)
-    found = {process(of(each)): each for each in serving if _template_component(each) != NEXT}
-    if not found:
-        raise NotFound(f"{service} has no release in the namespace {kubectl.namespace}: release it first")
-    return found
-
-
 def template(workload: Object) -> Object:
     """Return the template of the pods of a Deployment or a CronJob."""
     found: Object = workload["spec"].get("jobTemplate", workload)["spec"]["template"]
     return found
-
-
-def _template_component(workload: Object) -> str:
-    return of(template(workload)).get(COMPONENT, "")

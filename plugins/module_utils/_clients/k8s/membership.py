@@ -9,9 +9,8 @@ from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PARENT_TYPE, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, SECRET, Kind
 
-_SECRET = BUILT_IN["", "v1", "Secret"]
 _PREFIX = "applyset-"
 
 
@@ -29,7 +28,7 @@ class Member:
 
 def owners(client: Client) -> list[ApplySet]:
     """Return all sets in the cluster, sorted by namespace and name."""
-    parents = client.find(_SECRET, fields=f"type={PARENT_TYPE}")
+    parents = client.find(SECRET, fields=f"type={PARENT_TYPE}")
     places = sorted((each["metadata"]["namespace"], each["metadata"]["name"]) for each in parents)
     return [ApplySet(name.removeprefix(_PREFIX), namespace) for namespace, name in places if name.startswith(_PREFIX)]
 

@@ -12,10 +12,9 @@ from collections.abc import Container, Iterable, Sequence
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import JOB, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_INPUTS, id_of, service_of
 
-_JOB = BUILT_IN["batch", "v1", "Job"]
 _RELEASED = f"app.kubernetes.io/component=migration,{PART_OF}"
 
 
@@ -27,7 +26,7 @@ def inputs_of(manifest: Object) -> str:
 
 def read(client: Client, namespace: str) -> list[Object]:
     """Return the Jobs of migrations that releases have left in the cluster."""
-    return client.find(_JOB, namespace, _RELEASED, optional=True)
+    return client.find(JOB, namespace, _RELEASED, optional=True)
 
 
 def proof(job: Object, live: Iterable[Object]) -> Object | None:
@@ -56,7 +55,7 @@ def forget(client: Client, namespace: str, services: Container[str] | None = Non
     """Let the next release migrate these services, or all. Return those whose proof was deleted."""
     jobs = [each for each in read(client, namespace) if inputs_of(each) and (services is None or service_of(each) in services)]
     for each in jobs:
-        client.delete(_JOB, namespace, each["metadata"]["name"])
+        client.delete(JOB, namespace, each["metadata"]["name"])
     return sorted(set(map(service_of, jobs)))
 
 

@@ -11,11 +11,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import applyset, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Kind, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DEFINITION, Key, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import Change
 
 NAMESPACE = BUILT_IN["", "v1", "Namespace"]
-_DEFINITION = BUILT_IN["apiextensions.k8s.io", "v1", "CustomResourceDefinition"]
 _SERVED_WITHIN = 30.0  # seconds after a definition was created; a busy API server needs a few
 
 
@@ -123,7 +122,7 @@ def _items(client: Client, request: Request, group: ApplySet) -> list[Item]:
 def _announced(client: Client, api_version: str, name: str) -> Kind | None:
     """Wait for a kind that is defined but not served yet: whoever installs the definitions, such as EKS, may have created this one a second ago."""
     try:
-        if (api_version, name) not in _defined(client.find(_DEFINITION)):
+        if (api_version, name) not in _defined(client.find(DEFINITION)):
             return None
     except Denied:
         return None

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PRIMARY
 
 if TYPE_CHECKING:  # the daily commands start without the client
@@ -23,7 +23,6 @@ CANARY = Kind("flagger.app", "v1beta1", "Canary", "canaries", True)
 MARK = "slipway.platform/rollouts"
 """Annotation of a target. Without it, nobody needs to ask for a primary."""
 SERVING, WAITING, REJECTED = "serving", "waiting", "rejected"
-_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
 _AT_REST = ("Initialized", "Succeeded", "Failed")
 
 Lookup = Callable[[str], Object | None]
@@ -31,7 +30,7 @@ Lookup = Callable[[str], Object | None]
 
 
 def lookup(client: Client, namespace: str) -> Lookup:
-    return lambda name: client.get(_DEPLOYMENT, namespace, name)
+    return lambda name: client.get(DEPLOYMENT, namespace, name)
 
 
 def is_target(workload: Mapping[str, Any]) -> bool:

@@ -45,17 +45,31 @@ def verdict(live: Object) -> Verdict:
     return judge(live)
 
 
-def conditions(live: Object) -> dict[str, dict[str, Any]]:
+def conditions(live: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Return the conditions of an object by type."""
     return {c["type"]: c for c in (live.get("status") or {}).get("conditions") or []}
 
 
-def _is(live: Object, condition: str, value: str = "True") -> bool:
-    return bool(conditions(live).get(condition, {}).get("status") == value)
+def condition(live: Mapping[str, Any], name: str) -> dict[str, Any]:
+    """Return the condition of this type; empty if the object has none."""
+    return conditions(live).get(name, {})
 
 
-def _text(condition: Mapping[str, Any]) -> str:
-    return ": ".join(part for part in (condition.get("reason", ""), condition.get("message", "")) if part)
+def is_true(live: Mapping[str, Any], name: str) -> bool:
+    return condition(live, name).get("status") == "True"
+
+
+def is_ready(live: Mapping[str, Any]) -> bool:
+    """Tell whether a pod or a node has the condition Ready. For ``verdict``, a pod may also have ended."""
+    return is_true(live, "Ready")
+
+
+def has_ended(job: Mapping[str, Any]) -> bool:
+    return is_true(job, "Complete") or is_true(job, "Failed")
+
+
+def _text(found: Mapping[str, Any]) -> str:
+    return ": ".join(part for part in (found.get("reason", ""), found.get("message", "")) if part)
 
 
 def _counted(done: int, wanted: int, reason: str) -> Verdict:
@@ -64,7 +78,7 @@ def _counted(done: int, wanted: int, reason: str) -> Verdict:
 
 def _deployment(live: Object) -> Verdict:
     status, wanted = live.get("status") or {}, live["spec"].get("replicas", 1)
-    progressing = conditions(live).get("Progressing", {})
+    progressing = condition(live, "Progressing")
     if progressing.get("status") == "False" and progressing.get("reason") == "ProgressDeadlineExceeded":
         return Verdict("failed", _text(progressing))
     updated, ready = status.get("updatedReplicas", 0), status.get("readyReplicas", 0)
@@ -108,9 +122,9 @@ def _replica_set(live: Object) -> Verdict:
 
 
 def _job(live: Object) -> Verdict:
-    if _is(live, "Failed"):
+    if is_true(live, "Failed"):
         return Verdict("failed", _text(conditions(live)["Failed"]))
-    if _is(live, "Complete") or live["spec"].get("suspend"):
+    if is_true(live, "Complete") or live["spec"].get("suspend"):
         return READY
     return Verdict("waiting", "it has not completed", "running")
 
@@ -119,7 +133,7 @@ def _pod(live: Object) -> Verdict:
     phase = (live.get("status") or {}).get("phase", "Pending")
     if phase == "Failed":
         return Verdict("failed", live["status"].get("message") or live["status"].get("reason") or "a container ended with an error")
-    if phase == "Succeeded" or _is(live, "Ready"):
+    if phase == "Succeeded" or is_true(live, "Ready"):
         return READY
     return Verdict("waiting", f"phase {phase}", "starting")
 
@@ -136,10 +150,10 @@ def _namespace(live: Object) -> Verdict:
 
 
 def _definition(live: Object) -> Verdict:
-    names = conditions(live).get("NamesAccepted", {})
+    names = condition(live, "NamesAccepted")
     if names.get("status") == "False":
         return Verdict("failed", _text(names))
-    return READY if _is(live, "Established") else Verdict("waiting", "it is not established", "not established")
+    return READY if is_true(live, "Established") else Verdict("waiting", "it is not established", "not established")
 
 
 def _service(live: Object) -> Verdict:
@@ -148,9 +162,9 @@ def _service(live: Object) -> Verdict:
     return Verdict("waiting", "it has no load balancer address", "no address")
 
 
-def _condition(name: str) -> Callable[[Object], Verdict]:
+def _by_condition(name: str) -> Callable[[Object], Verdict]:
     def judge(live: Object) -> Verdict:
-        found = conditions(live).get(name, {})
+        found = condition(live, name)
         current = found.get("observedGeneration", live["metadata"].get("generation", 0)) >= live["metadata"].get("generation", 0)
         if found.get("status") == "True" and current:
             return READY
@@ -172,7 +186,7 @@ def _route(live: Object) -> Verdict:
         return Verdict("waiting", "no gateway has accepted it", "no gateway")
     for parent in parents:
         for name in ("Accepted", "ResolvedRefs"):
-            judged = _condition(name)({"metadata": live["metadata"], "status": parent})
+            judged = _by_condition(name)({"metadata": live["metadata"], "status": parent})
             if judged.state != "ready":
                 return judged
     return READY
@@ -180,13 +194,13 @@ def _route(live: Object) -> Verdict:
 
 def _openshift_route(live: Object) -> Verdict:
     """Check that a router serves the host name. It refuses one that belongs to an older Route."""
-    admitted = [_condition("Admitted")({"metadata": {}, "status": router}) for router in (live.get("status") or {}).get("ingress") or []]
+    admitted = [_by_condition("Admitted")({"metadata": {}, "status": router}) for router in (live.get("status") or {}).get("ingress") or []]
     return next((each for each in admitted if each.state != "ready"), READY) if admitted else Verdict("waiting", "no router has admitted it", "no router")
 
 
 def _external_secret(live: Object) -> Verdict:
     """Check the generation of the last delivery (External Secrets API, status.syncedResourceVersion: generation, hash), since the condition has none."""
-    judged = _condition("Ready")(live)
+    judged = _by_condition("Ready")(live)
     synced = str((live.get("status") or {}).get("syncedResourceVersion", "")).partition("-")[0]
     if judged.state == "ready" and synced != str(live["metadata"].get("generation", 0)):
         return Verdict("waiting", "the delivered secret is that of the previous specification", "not delivered")
@@ -195,7 +209,7 @@ def _external_secret(live: Object) -> Verdict:
 
 def _autoscaler(live: Object) -> Verdict:
     # Metrics may come later or never (no metrics server). Only a missing target prevents the autoscaler from working at all.
-    able = conditions(live).get("AbleToScale", {})
+    able = condition(live, "AbleToScale")
     if able.get("status") == "False" and able.get("reason") == "FailedGetScale":
         return Verdict("waiting", _text(able), "no target")
     return READY
@@ -214,13 +228,13 @@ PREDICATES: Mapping[str, Callable[[Object], Verdict]] = {
     "Namespace": _namespace,
     "Service": _service,
     "CustomResourceDefinition.apiextensions.k8s.io": _definition,
-    "APIService.apiregistration.k8s.io": _condition("Available"),
+    "APIService.apiregistration.k8s.io": _by_condition("Available"),
     "HorizontalPodAutoscaler.autoscaling": _autoscaler,
-    "GatewayClass.gateway.networking.k8s.io": _condition("Accepted"),
-    "Gateway.gateway.networking.k8s.io": _condition("Programmed"),
+    "GatewayClass.gateway.networking.k8s.io": _by_condition("Accepted"),
+    "Gateway.gateway.networking.k8s.io": _by_condition("Programmed"),
     "HTTPRoute.gateway.networking.k8s.io": _route,
     "GRPCRoute.gateway.networking.k8s.io": _route,
     "Route.route.openshift.io": _openshift_route,
-    "SecretStore.external-secrets.io": _condition("Ready"),
+    "SecretStore.external-secrets.io": _by_condition("Ready"),
     "ExternalSecret.external-secrets.io": _external_secret,
 }

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import diagnose, report, writable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Kind, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, CLAIM, Key, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings, unschedulable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, verdict
@@ -99,7 +99,7 @@ def until_bound(client: Client, namespace: str, name: str) -> None:
 
     If both are new, the controller's first attempt often fails. It tries again when the claim changes, or else after 15 seconds.
     """
-    kind, deadline = BUILT_IN["", "v1", "PersistentVolumeClaim"], client.clock() + _BINDING_SECONDS
+    kind, deadline = CLAIM, client.clock() + _BINDING_SECONDS
     while ((client.get(kind, namespace, name) or {}).get("status") or {}).get("phase") == "Pending":
         if client.clock() > deadline:
             raise NotReady(f"the claim {namespace}/{name} did not get its volume within {_BINDING_SECONDS} s: kubectl describe tells why")

@@ -20,10 +20,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http imp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import forward
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 
 T = TypeVar("T")
-_SECRET = BUILT_IN["", "v1", "Secret"]
 
 
 @dataclass(frozen=True)
@@ -115,7 +114,7 @@ class Server:
         place = self._address.secret
         if self._given is not None or not place:
             return self._given or ""
-        found = self._client.get(_SECRET, place["namespace"], place["name"]) or {}
+        found = self._client.get(SECRET, place["namespace"], place["name"]) or {}
         if place["key"] not in (found.get("data") or {}):
             raise Denied(f"the credential for {self.name} is missing: Secret {place['namespace']}/{place['name']} has no key `{place['key']}`")
         return base64.b64decode(found["data"][place["key"]]).decode(errors="replace").strip()

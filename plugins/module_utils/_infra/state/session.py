@@ -17,11 +17,11 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, flags
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
@@ -77,7 +77,7 @@ class EnvironmentSession:
         raise CommandFailed(f"the inventory {self.inventory} can't be used:\n{done.stdout.decode(errors='replace').strip()}")
 
     def service(self, word: str) -> str:
-        return labels.choose("service", word, self.note.services)
+        return one_of("service", word, self.note.services)
 
     @cached_property
     def kubeconfig(self) -> Path:

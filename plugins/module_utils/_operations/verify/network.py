@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NODE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import (
     CONFIG_MAP,
     NAMESPACE,
@@ -110,7 +110,7 @@ def _provided(cluster: Cluster, subject: Subject) -> list[Peer]:
 
 def node_address(cluster: Cluster) -> str:
     """Return the address at which the cluster's nodes reach this machine: the source address of its packets to a node."""
-    nodes = cluster.client.find(BUILT_IN["", "v1", "Node"])
+    nodes = cluster.client.find(NODE)
     addresses = [entry["address"] for node in nodes for entry in node["status"].get("addresses", []) if entry["type"] == "InternalIP"]
     if not addresses:
         raise NotReady("no node of the cluster has an address")

@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SERVICE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import POD, Cluster, Subject, is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, UNKNOWN, Judgement
@@ -72,7 +72,7 @@ def check(
 
 
 def _keeps_unready_pods(cluster: Cluster, subject: Subject) -> bool:
-    return bool(cluster.need(BUILT_IN["", "v1", "Service"], subject.namespace, subject.service)["spec"].get("publishNotReadyAddresses"))
+    return bool(cluster.need(SERVICE, subject.namespace, subject.service)["spec"].get("publishNotReadyAddresses"))
 
 
 def _restore(cluster: Cluster, subject: Subject, restored: Sequence[str]) -> float | None:

@@ -18,7 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, Object, answer
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, answer
 
 LINES = 100
 _PAUSE = 2.0

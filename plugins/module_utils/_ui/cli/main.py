@@ -20,7 +20,7 @@ from typing import NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS, only_reads
@@ -210,7 +210,7 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
                 known = {
                     labels.process(labels.of(each)) for kind in ("deployments", "cronjobs") for each in place.kubectl.items(kind, labels.selector(service))
                 }
-                labels.choose("process", wanted.process, {*known, *labels.COMPONENTS})
+                one_of("process", wanted.process, {*known, *labels.COMPONENTS})
             say("there are no lines" + ("" if since or not found else "; --since 1d adds those of pods that are gone"))
         if "follow" in options:
             reader.follow(found, now)
@@ -252,8 +252,8 @@ def _status_of(argv: Sequence[str]) -> int:
 
 
 def _restart(place: EnvironmentSession, line: Line) -> int:
-    found = labels.workloads(place.kubectl, place.service(line.service), ["deployments"])
-    chosen = [found[labels.choose("process", line.options["process"], found)]] if "process" in line.options else found.values()
+    found = place.kubectl.workloads(place.service(line.service), ["deployments"])
+    chosen = [found[one_of("process", line.options["process"], found)]] if "process" in line.options else found.values()
     names = [f"deployment/{each['metadata']['name']}" for each in chosen]
     return _status_of(place.kubectl.argv("rollout", "restart", *names)) or _status_of(place.kubectl.argv("rollout", "status", *names))
 
@@ -279,7 +279,7 @@ def _open(place: EnvironmentSession, line: Line) -> int:
     urls = {name: each["url"] for name, each in place.result("release").get("services", {}).items() if each.get("url")}
     if service and service not in urls:
         raise NotFound(f"{service} has no address: it is not released, or its score.yaml has no resource of type route")
-    url = urls[labels.choose("service", service, urls)]
+    url = urls[one_of("service", service, urls)]
     print(printable(url), flush=True)
     # Without a desktop, Python would start a browser in the terminal.
     if url.startswith(("https://", "http://")) and (sys.platform == "darwin" or {"BROWSER", "DISPLAY", "WAYLAND_DISPLAY"} & set(os.environ)):

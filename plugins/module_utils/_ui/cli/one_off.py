@@ -11,11 +11,13 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, Object, answer
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, answer
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import pod
 
 SECONDS = 12 * 3600
@@ -33,8 +35,8 @@ class Plan:
 
     @classmethod
     def of(cls, kubectl: Kubectl, service: str, process: str, tools: str, tools_namespace: str) -> Plan:
-        found = labels.workloads(kubectl, service)
-        return cls(service, labels.template(found[labels.choose("process", process or labels.WEB, found)]), tools or _tools(kubectl, tools_namespace))
+        found = kubectl.workloads(service)
+        return cls(service, labels.template(found[one_of("process", process or labels.WEB, found)]), tools or _tools(kubectl, tools_namespace))
 
     @property
     def container(self) -> Object:

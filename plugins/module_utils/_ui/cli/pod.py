@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 
 TOOLS = "/.slipway"

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
@@ -53,7 +54,7 @@ def one_off(params: dict[str, Any], check_mode: bool, progress: Progress) -> Ran
     if not Path(params["kubeconfig"]).is_file():
         raise NotFound("the environment has no cluster yet, or this machine has no kubeconfig for it: run site.yml or access.yml first")
     kubectl = Kubectl.find(Path(params["kubeconfig"]), params["namespace"], progress)
-    service = labels.choose("service", params["service"], {labels.of(each)[labels.NAME] for each in kubectl.items("deployments", labels.selector(""))})
+    service = one_of("service", params["service"], {labels.of(each)[labels.NAME] for each in kubectl.items("deployments", labels.selector(""))})
     plan = Plan.of(kubectl, service, params["process"], params["tools"], params["tools_namespace"])
     if check_mode:
         return Ran(plan.action(words), plan.container["image"])
