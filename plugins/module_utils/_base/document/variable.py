@@ -1,23 +1,45 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read a variable of the inventory that modules take whole, by its argument spec."""
+"""Check a setting that Ansible passes on whole: by its argument spec, or by the names of its keys."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+
+
+def unknown_keys(given: Iterable[Any], keys: Collection[str], where: str = "") -> Iterator[str]:
+    """Yield a message for each key that is not among ``keys``, worded as the check of a file words it."""
+    for key in given:
+        if key not in keys:
+            path = f"{where}.{key}" if where else str(key)
+            yield f"{printable(path)}: unknown key; {did_you_mean(str(key), keys)}"
+
+
+def check_keys(given: Iterable[Any], keys: Collection[str], where: str = "") -> None:
+    """Raise ``InvalidInput`` for the first unknown key, since a misspelt one would be dropped in silence."""
+    for message in unknown_keys(given, keys, where):
+        raise InvalidInput(message)
+
+
+def refusal(read: Callable[[Any], object], value: Any) -> list[str]:
+    """Return the message with which a reader refuses a value, for a list of mistakes; [] if it accepts the value."""
+    try:
+        read(value)
+    except InvalidInput as error:
+        return [error.message]
+    return []
 
 
 def known(value: Any, option: Mapping[str, Any], where: str) -> Any:
-    """Return a value with all keys of its option. Refuse other keys, since a misspelt one would be dropped in silence. No message quotes a value."""
+    """Return a value with all keys of its option. Refuse other keys and wrong types. No message quotes a value."""
     if option["type"] == "dict" and isinstance(value, Mapping | None):
         options = option["options"]
-        for name in value or ():
-            if name not in options:
-                raise InvalidInput(f"{where} has no key {name!r}; {did_you_mean(str(name), options)}")
+        check_keys(value or (), options, where)
         return {name: known((value or {}).get(name), each, f"{where}.{name}") for name, each in options.items()}
     if option["type"] == "list" and isinstance(value, list | tuple | None):
         return [known(each, {**option, "type": option["elements"]}, where) for each in value or ()]

@@ -9,7 +9,8 @@ from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, nearest
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import nearest
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import unknown_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import dns, flagger, gitops, mesh, velero
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
@@ -126,9 +127,7 @@ def _reference(settings: Settings, item: Mapping[str, Any]) -> str:
 
 
 def _form(item: Mapping[str, Any]) -> Iterator[str]:
-    for key in item:
-        if key not in _KEYS:
-            yield f"unknown key {printable(str(key))}; {did_you_mean(str(key), _KEYS)}"
+    yield from unknown_keys(item, _KEYS)
     if not _NAME.fullmatch(str(item.get("name") or "")):
         yield "name: write 1 to 53 of a-z, 0-9 and -, not beginning or ending with -"
     if not isinstance(item.get("install", False), bool):

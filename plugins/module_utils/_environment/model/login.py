@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import unknown_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import permissions, provider
@@ -48,10 +48,10 @@ def mistakes(settings: Settings) -> Iterator[str]:
     given = settings.slipway_login
     if not given:
         return
-    unknown = sorted(set(map(str, given)) - set(_FIELDS))
+    unknown = next(unknown_keys(sorted(map(str, given)), _FIELDS, "slipway_login"), "")
     entries = given.get("access") or []
     if unknown:
-        yield f"slipway_login: unknown setting {unknown[0]}; {did_you_mean(unknown[0], _FIELDS)}"
+        yield unknown
     elif not isinstance(entries, list) or not all(isinstance(entry, Mapping) for entry in entries):
         yield "slipway_login.access: write a list of groups, such as [{group: shop-team, role: developer}]"
     else:

@@ -44,7 +44,7 @@ def test_environments_on_one_cluster_keep_their_charts_apart() -> None:
         ({"chart": "charts/cache"}, "name: write 1 to 53 of a-z"),
         ({"name": "Cache", "chart": "charts/cache"}, "name: write 1 to 53 of a-z"),
         ({"name": "cache"}, "chart is missing"),
-        ({"name": "cache", "chart": "a", "valus": {}}, "unknown key valus"),
+        ({"name": "cache", "chart": "a", "valus": {}}, "valus: unknown key; did you mean `values`?"),
         ({"name": "cache", "chart": "a", "values": [1]}, "values: write a mapping"),
         ({"name": "cache", "chart": "oci://example.org/cache"}, "version is missing, so each run could install another one"),
         ({"name": "cache", "chart": "oci://example.org/cache", "version": 1.1}, 'version is the number 1.1: write it in quotes, such as "1.1.0"'),

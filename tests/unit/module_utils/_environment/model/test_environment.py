@@ -253,7 +253,7 @@ def test_a_login_may_only_guard_services() -> None:
 @pytest.mark.parametrize(
     ("given", "says"),
     [
-        ({"isuer_url": "https://login.example.com"}, "slipway_login: unknown setting isuer_url; did you mean `issuer_url`?"),
+        ({"isuer_url": "https://login.example.com"}, "slipway_login.isuer_url: unknown key; did you mean `issuer_url`?"),
         ({"issuer_url": "login.example.com"}, "slipway_login.issuer_url: 'login.example.com' is not a valid issuer"),
         ({"access": {"shop": "developer"}}, "slipway_login.access: write a list of groups"),
         ({"access": [{"group": "shop", "role": "owner"}]}, "slipway_login.access[0]: the role of shop is owner"),

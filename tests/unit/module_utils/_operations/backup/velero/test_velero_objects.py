@@ -116,7 +116,7 @@ def test_names_are_labels_and_the_prefix_is_veleros_alone() -> None:
         (True, "velero has the wrong type"),
         ({"store": {"endpoint": "https://s3.example.com"}}, "velero.store.bucket is ''"),
         ({"store": STORE | {"credentials": "name:planted"}}, "velero.store.credentials is no name"),
-        ({"store": STORE | {"lock": "1d"}}, "velero.store has no key 'lock'"),
+        ({"store": STORE | {"lock": "1d"}}, "velero.store.lock: unknown key"),
         ({"store": STORE, "namespaces": ["*"]}, "velero.namespaces is '*'"),
         ({"store": STORE, "rpo": "daily"}, "velero.rpo is 'daily'"),
     ],
