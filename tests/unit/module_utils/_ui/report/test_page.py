@@ -106,9 +106,7 @@ def test_the_board_leads_to_its_own_environment() -> None:
     assert "since 21 Dec 2026, 14:02 UTC" in text
 
 
-@pytest.mark.parametrize(
-    ("seconds", "text"), [(0.04, "0.0 s"), (9.96, "10 s"), (59.4, "59 s"), (59.7, "1 min 0 s"), (3599.6, "1 h 0 min"), (7260, "2 h 1 min")]
-)
+@pytest.mark.parametrize(("seconds", "text"), [(0.04, "0.0 s"), (9.96, "10 s"), (59.4, "59 s"), (59.7, "1 min"), (3599.6, "1 h"), (7260, "2 h 1 min")])
 def test_durations_are_short(seconds: float, text: str) -> None:
     assert duration(seconds) == text
 
