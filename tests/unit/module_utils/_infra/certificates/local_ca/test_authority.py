@@ -15,8 +15,9 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure, renewal_due
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import PRIVATE, Leaf, Request
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate, parse, permits
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate, describe, permits
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Result
+from cryptography import x509
 
 START = datetime(2026, 11, 21, 12, 0, tzinfo=UTC)
 WEB = Leaf("web", dns=("hello.localhost",))
@@ -30,9 +31,20 @@ def at(wanted: Request, moment: datetime = START, check_mode: bool = False) -> R
     return ensure(wanted, lambda: moment, check_mode)
 
 
+def load(folder: Path, name: str) -> x509.Certificate:
+    return x509.load_pem_x509_certificates((folder / "tls" / f"{name}.crt").read_bytes())[0]
+
+
 def read(folder: Path, name: str) -> Certificate:
-    path = folder / "tls" / f"{name}.crt"
-    return parse(path.read_bytes(), str(path))
+    return describe(load(folder, name))
+
+
+def key_id(certificate: x509.Certificate) -> bytes:
+    return certificate.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value.digest
+
+
+def issuer_key_id(certificate: x509.Certificate) -> bytes | None:
+    return certificate.extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier
 
 
 def test_first_run_makes_an_authority_and_leaves_and_the_second_changes_nothing(tmp_path: Path) -> None:
@@ -57,15 +69,16 @@ def test_leaves_are_renewed_before_they_are_due_if_that_is_asked_for(tmp_path: P
 def test_profile(tmp_path: Path) -> None:
     at(request(tmp_path, replace(WEB, ip=("127.0.0.1",), usages=("client", "server"))))
     ca, web = read(tmp_path, "ca"), read(tmp_path, "web")
-    assert ca.authority
-    assert not web.authority
+    root, leaf = load(tmp_path, "ca"), load(tmp_path, "web")
+    assert root.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
+    assert not leaf.extensions.get_extension_for_class(x509.BasicConstraints).value.ca
     assert ca.permitted == tuple(sorted(PRIVATE))
     assert (ca.not_after - START).days == 3650
     assert web.lifetime == timedelta(days=90)
     assert (web.dns, web.ip, web.usages) == (("hello.localhost",), ("127.0.0.1",), ("client", "server"))
-    assert web.issuer_key_id == ca.key_id == ca.issuer_key_id
-    assert web.issuer == ca.subject
-    assert ca.subject.startswith("CN=Slipway local CA ")
+    assert issuer_key_id(leaf) == key_id(root) == issuer_key_id(root)
+    assert leaf.issuer == root.subject
+    assert root.subject.rfc4514_string().startswith("CN=Slipway local CA ")
     for certificate in (ca, web):
         assert 100 < int(certificate.serial, 16).bit_length() <= 159
 
@@ -141,12 +154,12 @@ def test_renewal_due_is_exactly_at_a_third(tmp_path: Path) -> None:
 
 def test_a_renewed_authority_keeps_its_key_so_old_trust_holds(tmp_path: Path) -> None:
     at(request(tmp_path))
-    old, web = read(tmp_path, "ca"), (tmp_path / "tls/web.crt").read_bytes()
+    old, web = load(tmp_path, "ca"), (tmp_path / "tls/web.crt").read_bytes()
     result = at(request(tmp_path, replace(WEB, days=3000)), START + timedelta(days=2500))
-    new = read(tmp_path, "ca")
+    new = load(tmp_path, "ca")
     assert result.authority.action == "renewed"
-    assert (new.subject, new.public_key_sha256, new.key_id) == (old.subject, old.public_key_sha256, old.key_id)
-    assert new.serial != old.serial
+    assert (new.subject, new.public_key(), key_id(new)) == (old.subject, old.public_key(), key_id(old))
+    assert new.serial_number != old.serial_number
     assert (tmp_path / "tls/web.crt").read_bytes() != web
 
 
@@ -263,8 +276,7 @@ def test_tasks_that_share_a_folder_wait_for_each_other(tmp_path: Path) -> None:
         thread.start()
     for thread in threads:
         thread.join()
-    ca = read(tmp_path, "ca")
-    assert {read(tmp_path, name).issuer_key_id for name in names} == {ca.key_id}
+    assert {issuer_key_id(load(tmp_path, name)) for name in names} == {key_id(load(tmp_path, "ca"))}
     assert not [path for path in (tmp_path / "tls").iterdir() if path.name.startswith(".") and path.name != ".lock"]
 
 
@@ -326,8 +338,3 @@ def test_names_are_normalised() -> None:
 )
 def test_permits(permitted: tuple[str, ...], name: str, yes: bool) -> None:
     assert permits(permitted, name) is yes
-
-
-def test_what_is_no_certificate_says_where_it_came_from() -> None:
-    with pytest.raises(InvalidInput, match=r"web\.crt is not an X\.509 certificate"):
-        parse(b"nonsense", "web.crt")
