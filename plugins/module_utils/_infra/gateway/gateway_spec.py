@@ -65,19 +65,29 @@ def mistakes(given: Mapping[str, Any]) -> Iterator[str]:
         yield f"{SETTING}.https_port is {port}: write a port from 1 to 65535"
     if pods and given.get("cidrs"):
         yield f"{SETTING} has both pods and cidrs: write pods if the gateway's pods send the requests, and otherwise cidrs"
-    if pods and not pods.get("labels"):
-        yield f"{SETTING}.pods.labels: write the labels of the gateway's pods, such as {{app.kubernetes.io/name: traefik}}"
-    for key, value in pods["labels"].items() if isinstance(pods.get("labels"), Mapping) else ():
+    if pods:
+        yield from _labels(pods.get("labels"))
+    if isinstance(given.get("features"), list):
+        yield from _features(given["features"])
+    if isinstance(given.get("cidrs"), list):
+        yield from _networks(given["cidrs"])
+
+
+def _labels(labels: Any) -> Iterator[str]:
+    where = f"{SETTING}.pods.labels"
+    if not labels:
+        yield f"{where}: write the labels of the gateway's pods, such as {{app.kubernetes.io/name: traefik}}"
+    for key, value in labels.items() if isinstance(labels, Mapping) else ():
         if fault := values.label_key(str(key)) or values.label_value(str(value)):
-            yield f"{SETTING}.pods.labels: {fault}"
-    for name in map(str, given["features"]) if isinstance(given.get("features"), list) else ():
-        # The API gains features, so only a near miss of one that matters is a mistake.
-        yield from (f"{SETTING}.features has {printable(name)}: write {each}" for each in (CORE, TIMEOUT, *COOKIE) if _is_typo(name, each))
-    yield from _networks(given["cidrs"]) if isinstance(given.get("cidrs"), list) else ()
+            yield f"{where}: {fault}"
 
 
-def _is_typo(name: str, feature: str) -> bool:
-    return name != feature and distance(name.lower(), feature.lower()) < 2
+def _features(names: list[Any]) -> Iterator[str]:
+    """The API gains features, so only a near miss of one that matters is a mistake."""
+    for name in map(str, names):
+        for feature in (CORE, TIMEOUT, *COOKIE):
+            if name != feature and distance(name.lower(), feature.lower()) < 2:
+                yield f"{SETTING}.features has {printable(name)}: write {feature}"
 
 
 def _networks(cidrs: list[Any]) -> Iterator[str]:

@@ -53,16 +53,21 @@ def choose(gateway: Object, wanted: GatewaySpec, namespaces: Namespaces, hosts: 
     if wanted.listener and (named is None or named.protocol not in (HTTPS, "HTTP")):
         names = ", ".join(each.name for each in every if each.protocol in (HTTPS, "HTTP")) or "none"
         return [], [f"it has no listener {printable(wanted.listener)} for HTTPS or HTTP; correct {SETTING}.listener (it has: {names})"]
-    if named:
-        other = dict.fromkeys(namespaces, f"is not the one in {SETTING}.listener; remove that setting")
-        ports = [[each if each is named else replace(each, obstacles=other) for each in every if each.port == named.port]]
-    else:
-        numbers = sorted({each.port for each in every if each.protocol == HTTPS}, key=lambda port: (port != 443, port))
-        ports = [[each for each in every if each.port == number] for number in numbers]
+    ports = _ports(every, named, namespaces)
     if not ports:
         return [], [f"it has no listener for HTTPS; add one, or name one for HTTP in {SETTING}.listener if a load balancer in front of it ends TLS"]
     tried = [(port, list(dict.fromkeys(filter(None, (obstacle(port, *each) for each in hosts))))) for port in ports]
     return min(tried, key=lambda each: len(each[1]))
+
+
+def _ports(every: Sequence[Listener], named: Listener | None, namespaces: Namespaces) -> list[list[Listener]]:
+    """Return the listeners of each port that may serve: the named listener's, or else all for HTTPS, 443 first."""
+    if named:
+        other = dict.fromkeys(namespaces, f"is not the one in {SETTING}.listener; remove that setting")
+        same_port = [each for each in every if each.port == named.port]
+        return [[each if each is named else replace(each, obstacles=other) for each in same_port]]
+    numbers = sorted({each.port for each in every if each.protocol == HTTPS}, key=lambda port: (port != 443, port))
+    return [[each for each in every if each.port == number] for number in numbers]
 
 
 def _read(gateway: Object, listener: Object, namespaces: Namespaces) -> Listener:

@@ -52,29 +52,51 @@ def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress,
     client = Client(connect(Path(params["kubeconfig"])))
     known, were_shared = _list(client, params["namespace"])
     asked = {f"{each['namespace']}/{each['name']}": each for each in params["wanted"]}
-    wanted = {key: each["adopt"] for key, each in asked.items()}
-    found = _found(client, params, {*known, *wanted})
-    of_flux = _of_flux(client, found, asked)
-    found = [each for each in found if each.key not in of_flux]
-    ours = [each for each in found if wanted.get(each.key) or _is_listed(each, known)]
-    foreign = [each for each in found if each not in ours]
+    ours, foreign, of_flux = _by_owner(client, params, asked, known)
     selectors = {key: each["unless_running"] for key, each in asked.items() if each["unless_running"]}
     shared = {*selectors, *were_shared.difference(asked)}
     running = dict(_running(client, selectors, shared.intersection(each.key for each in ours), foreign))
-    wanted = {key: adopt for key, adopt in wanted.items() if key not in running and key not in of_flux}
-    # Helm can remove a pending release, but not upgrade it. kubernetes.core takes one that is being removed for absent.
-    locked = [each for each in ours if each.status == "uninstalling" or (each.status in _PENDING and each.key in wanted)]
-    locked = [] if params["unlock_after"] is None else locked
+    wanted = {key: each["adopt"] for key, each in asked.items() if key not in running and key not in of_flux}
+    locked = [] if params["unlock_after"] is None else [each for each in ours if _is_locked(each, wanted)]
     if reasons := [*_in_the_way(foreign, wanted, params["doomed_namespaces"]), *_at_work(locked, params["unlock_after"], clock)]:
         raise Conflict("nothing was changed, because " + "; and ".join(reasons))
     for each in [] if check_mode else locked:
         releases.mark_failed(client, each)
-    warnings = [f"the Helm release {each.key} was left {each.status}; this run marks that revision as failed, and goes on" for each in locked]
-    warnings += [f"the Helm release {each.key} stays: somebody else has installed it anew" for each in foreign if each.key in known]
-    # After `helm uninstall --keep-history`, the next installation begins a new release.
-    times = {each.key: "" if each.status == "uninstalled" else each.installed for each in ours}
     removal = {key: catalog.removal(*key.split("/")) for key in sorted(shared.difference(running))}
-    return Result(times, [each.key for each in locked], warnings, list(removal), running, removal)
+    warnings = list(_warnings(locked, foreign, known))
+    return Result(_times(ours), [each.key for each in locked], warnings, list(removal), running, removal)
+
+
+def _by_owner(
+    client: Client,
+    params: Mapping[str, Any],
+    asked: Mapping[str, Mapping[str, Any]],
+    known: Mapping[str, str],
+) -> tuple[list[Release], list[Release], set[str]]:
+    """Return our releases, those of others, and the keys of Flux's."""
+    found = _found(client, params, {*known, *asked})
+    of_flux = _of_flux(client, found, asked)
+    found = [each for each in found if each.key not in of_flux]
+    ours = [each for each in found if asked.get(each.key, {}).get("adopt") or _is_listed(each, known)]
+    return ours, [each for each in found if each not in ours], of_flux
+
+
+def _is_locked(release: Release, wanted: Mapping[str, bool]) -> bool:
+    # Helm can remove a pending release, but not upgrade it. kubernetes.core takes one that is being removed for absent.
+    return release.status == "uninstalling" or (release.status in _PENDING and release.key in wanted)
+
+
+def _times(ours: Iterable[Release]) -> dict[str, str]:
+    # After `helm uninstall --keep-history`, the next installation begins a new release.
+    return {each.key: "" if each.status == "uninstalled" else each.installed for each in ours}
+
+
+def _warnings(locked: Iterable[Release], foreign: Iterable[Release], known: Mapping[str, str]) -> Iterator[str]:
+    for each in locked:
+        yield f"the Helm release {each.key} was left {each.status}; this run marks that revision as failed, and goes on"
+    for each in foreign:
+        if each.key in known:
+            yield f"the Helm release {each.key} stays: somebody else has installed it anew"
 
 
 def _list(client: Client, namespace: str) -> tuple[dict[str, str], set[str]]:

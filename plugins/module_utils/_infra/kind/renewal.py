@@ -76,24 +76,31 @@ def plan(seen: Seen, renew: str, now: datetime) -> Plan:
     """Return the plan. Certificates that the kubelets rotate themselves are renewed only if that has clearly failed."""
     if renew == "none":
         return Plan()
-    kubeadm = {node.name: tuple(path for path, held in node.held.items() if held.kubeadm and _wanted(held, renew, now)) for node in seen.nodes if node.controls}
+    kubeadm = {node.name: paths for node in seen.nodes if node.controls and (paths := _for_kubeadm(node, renew, now))}
     serving = tuple(node.name for node in seen.nodes if _serving(node, renew, now))
     old = {node.name: pods for node in seen.nodes if (pods := old_pods(seen, node, kubeadm.get(node.name, ())))}
-    admin = next((node.held[ADMIN] for node in seen.nodes if node.controls and ADMIN in node.held), None)
     return Plan(
         repair=tuple(node.name for node in seen.nodes if node.unfinished),
-        kubeadm={name: paths for name, paths in kubeadm.items() if paths},
+        kubeadm=kubeadm,
         serving=serving,
         # Also restart the kubelet before static pods: after recent restarts it delays the next one, longer each time, and its own restart resets that delay.
         kubelets=tuple(node.name for node in seen.nodes if node.name in serving or node.name in old or _kubelet_is_stale(seen, node)),
-        clients=tuple(node.name for node in seen.nodes if KUBELET_CLIENT not in node.held or due(node.held[KUBELET_CLIENT], now, LAPSED)),
+        clients=tuple(node.name for node in seen.nodes if _client_has_lapsed(node, now)),
         restart=old,
-        kubeconfig=(seen.administrator.serial if seen.administrator else None) != serial(admin) or any(ADMIN in paths for paths in kubeadm.values()),
+        kubeconfig=_kubeconfig_is_stale(seen) or any(ADMIN in paths for paths in kubeadm.values()),
     )
 
 
 def _wanted(held: Held, renew: str, now: datetime) -> bool:
     return renew == "all" or due(held, now, LEFT)
+
+
+def _for_kubeadm(node: Node, renew: str, now: datetime) -> tuple[str, ...]:
+    return tuple(path for path, held in node.held.items() if held.kubeadm and _wanted(held, renew, now))
+
+
+def _client_has_lapsed(node: Node, now: datetime) -> bool:
+    return KUBELET_CLIENT not in node.held or due(node.held[KUBELET_CLIENT], now, LAPSED)
 
 
 def _serving(node: Node, renew: str, now: datetime) -> bool:
@@ -110,6 +117,11 @@ def old_pods(seen: Seen, node: Node, renewed: Sequence[str] = ()) -> tuple[str, 
         or not set(pod.keeps).isdisjoint(renewed)
         or any(_serves_another(seen, node, serving.path) for serving in pod.serves)
     )
+
+
+def _kubeconfig_is_stale(seen: Seen) -> bool:
+    admin = next((node.held[ADMIN] for node in seen.nodes if node.controls and ADMIN in node.held), None)
+    return (seen.administrator.serial if seen.administrator else None) != serial(admin)
 
 
 def _kubelet_is_stale(seen: Seen, node: Node) -> bool:

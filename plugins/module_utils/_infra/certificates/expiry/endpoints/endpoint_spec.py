@@ -102,9 +102,7 @@ def endpoint(written: Any, where: str, base: Thresholds, verify: bool = True, pr
             raise InvalidInput(f"{where}.{key}: unknown key; {did_you_mean(str(key), KEYS)}")
     host, port = split(written["host"], where)
     port = _port(written["port"], f"{where}.port") if written.get("port") is not None else port or 443
-    starttls = written.get("starttls") or STARTTLS_PORTS.get(port, "none")
-    if starttls not in STARTTLS:
-        raise InvalidInput(f"{where}.starttls: {starttls!r} is not known; choose from {', '.join(STARTTLS)}")
+    starttls = _starttls(written.get("starttls"), port, f"{where}.starttls")
     certificate, key = written.get("client_certificate"), written.get("client_key")
     if key and not certificate:
         raise InvalidInput(f"{where}: client_key without client_certificate; set both, or set client_certificate to a file with both")
@@ -142,6 +140,13 @@ def split(text: str, where: str) -> tuple[str, int | None]:
         host, _, port = text.partition(":")
         return _host(host, where), _port(port, where)
     return _host(text, where), None
+
+
+def _starttls(written: Any, port: int, where: str) -> str:
+    protocol: str = written or STARTTLS_PORTS.get(port, "none")
+    if protocol not in STARTTLS:
+        raise InvalidInput(f"{where}: {protocol!r} is not known; choose from {', '.join(STARTTLS)}")
+    return protocol
 
 
 def _netloc(host: str, port: int) -> str:

@@ -116,6 +116,15 @@ def meant(content: Content, name: str) -> bool:
 
 def rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
     """Yield a row for each chain and revocation list, and one for the problems of the whole store. ``found``: a row to take the names from."""
+    yield from _chain_rows(content, found)
+    yield from _list_rows(content, found)
+    if content.problems:
+        yield replace(found, problems=content.problems)
+    elif not content.chains and not content.lists:
+        yield replace(found, problems=(Problem("no_certificate", _nothing(content)),))
+
+
+def _chain_rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
     listed = [chain for chain in content.chains if all(map(is_authority, chain.certificates))]
     lasting = max(map(_ends, listed)) if len(listed) > 1 else None
     for chain in content.chains:
@@ -133,14 +142,14 @@ def rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCerti
             facts={**found.facts, "private_key": fact} if fact else found.facts,
             others_last=lasting if lasting and chain in listed and _ends(chain) < lasting else None,
         )
+
+
+def _list_rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
     for number, each in enumerate(content.lists, 1):
         suffix = f"#crl{number}" if content.chains or len(content.lists) > 1 else ""
         newest = max(other.not_after for other in content.lists if other.issuer == each.issuer)
         labels = {**found.labels, "content": "crl"}
         yield replace(found, name=found.name + suffix, labels=labels, chain=(each,), others_last=newest if newest > each.not_after else None)
-    problems = content.problems or (() if content.chains or content.lists else (Problem("no_certificate", _nothing(content)),))
-    if problems:
-        yield replace(found, problems=problems)
 
 
 def _ends(chain: Chain) -> datetime:
