@@ -86,8 +86,7 @@ def swap(jobs: Jobs, part: Part, label: str, keep_as: str, saved: Object | None)
     _carry_out(jobs, part, plan)
 
 
-def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
-    label = copy["metadata"]["name"].removeprefix(name_of(part, ""))
+def _check_swap(client: Client, part: Part, copy: Object, label: str, keep_as: str) -> None:
     if _UNFINISHED in (copy["metadata"].get("annotations") or {}) or not copy["spec"].get("volumeName") or copy["metadata"].get("deletionTimestamp"):
         raise Conflict(f"the copy {label} of {part.name} is incomplete: restore it again")
     if client.get(CLAIM, part.namespace, name_of(part, keep_as)):
@@ -95,6 +94,11 @@ def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as
     for pod in _mounting(client, part.namespace, part.claim):
         if not pod["metadata"].get("ownerReferences") and pod["status"]["phase"] == "Running":
             raise Busy(f"the pod {part.namespace}/{pod['metadata']['name']} uses {part.claim}, and nothing would start it again: delete it first")
+
+
+def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as: str, saved: Object | None) -> Plan:
+    label = copy["metadata"]["name"].removeprefix(name_of(part, ""))
+    _check_swap(client, part, copy, label, keep_as)
     notes = claims.shape(live)["metadata"] if live else (saved or {}).get("metadata", {})
     metadata = notes | {"name": part.claim, "namespace": part.namespace, "annotations": notes.get("annotations", {}) | {SWAPPED: label}}
     metadata |= {key: live["metadata"][key] for key in ("managedFields", "ownerReferences") if key in live["metadata"]} if live else {"managedFields": _OURS}

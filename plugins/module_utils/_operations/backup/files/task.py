@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import CRON_JOB
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import short
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import OF_USERS, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import OF_USERS, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Claim, Given
 
 SET = "backup-jobs"
@@ -73,8 +73,7 @@ def _entries(client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapp
     warnings = []
     for wish in wishes:
         present = {each["metadata"]["name"] for each in claims.lasting(client, wish.namespace)}
-        known = present | {part.claim for part in (*roles, *saved) if part.namespace == wish.namespace and part.claim and "*" not in part.claim}
-        names = sorted(name for name in known if fnmatchcase(name, wish.claim))
+        names = _fitting(wish, present, [*roles, *saved])
         if not wish.dispensable:
             absent = [name for name in names or [wish.claim] if name not in present and (wish.namespace, name) not in found]
             warnings += [_ABSENT.format(f"{wish.namespace}/{name}") for name in absent]
@@ -83,6 +82,13 @@ def _entries(client: Client, wishes: Sequence[Claim], results: Mapping[str, Mapp
         for entry in _of(wish, [*names, wish.claim] if wish.dispensable or "*" not in wish.claim else names):
             found.setdefault((wish.namespace, entry["claim"]), entry)
     return list(found.values()), warnings
+
+
+def _fitting(wish: Claim, present: set[str], parts: Sequence[Part]) -> list[str]:
+    """Return the claims that fit a wish, among those that exist and those of parts."""
+    of_parts = {part.claim for part in parts if part.namespace == wish.namespace and part.claim}
+    known = present | {name for name in of_parts if "*" not in name}
+    return sorted(name for name in known if fnmatchcase(name, wish.claim))
 
 
 def _of(wish: Claim, names: Sequence[str]) -> Iterator[dict[str, Any]]:

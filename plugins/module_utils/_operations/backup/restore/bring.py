@@ -62,11 +62,7 @@ def plan(swaps: Swaps, request: Request, wanted: moments.RecoveryTarget) -> Plan
     own = chosen(declared(swaps.context.results), request.service, request.resource)
     saved = [part for part in own if not part.dispensable]
     if request.returns:
-        earlier = swaps.named(request.to)
-        parts = [part for part in saved if earlier.state == DONE and earlier.touches([part])]
-        if not parts:
-            raise InvalidInput(f"{request.to} keeps no old data of {', '.join(part.name for part in saved)}, or its run has not ended; see status.yml")
-        return Plan(parts, _action(request, parts, f"the kept copy {request.to}"), {}, [])
+        return _plan_return(swaps, request, saved)
     kept = kept_of(saved, swaps.context)
     # The point before a migration leaves out the volumes, which no migration can reach.
     parts = [part for part in saved if any(point.name == wanted for point in kept[part.name].points)] or saved
@@ -76,6 +72,16 @@ def plan(swaps: Swaps, request: Request, wanted: moments.RecoveryTarget) -> Plan
     lines += [f"{part.name} stays as it is, because it is not saved: {part.dispensable}" for part in own if part.dispensable]
     goal = moments.written(wanted) if isinstance(wanted, datetime) else "the latest backup" if wanted == moments.LATEST else f"the point {wanted}"
     return Plan(parts, _action(request, parts, goal), targets, lines, max(moments.moment_of(target, kept[name]) for name, target in targets.items()))
+
+
+def _plan_return(swaps: Swaps, request: Request, saved: Sequence[Part]) -> Plan:
+    """Plan the return to the old data of an earlier swap."""
+    earlier = swaps.named(request.to)
+    parts = [part for part in saved if earlier.state == DONE and earlier.touches([part])]
+    if not parts:
+        names = ", ".join(part.name for part in saved)
+        raise InvalidInput(f"{request.to} keeps no old data of {names}, or its run has not ended; see status.yml")
+    return Plan(parts, _action(request, parts, f"the kept copy {request.to}"), {}, [])
 
 
 def _target(wanted: moments.RecoveryTarget, kept: Kept, part: Part, among_others: bool) -> Target:

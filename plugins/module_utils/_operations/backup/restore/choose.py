@@ -18,8 +18,10 @@ def chosen(parts: Sequence[Part], service: str, resource: str = "") -> list[Part
     if service and service not in services:
         raise InvalidInput(f"there is no service {service!r} with data to save; {did_you_mean(service, services) or 'no service has any'}")
     own = [part for part in parts if not service or service in part.services]
-    if not resource:
-        return own
+    return _named(own, service, resource) if resource else own
+
+
+def _named(own: Sequence[Part], service: str, resource: str) -> list[Part]:
     named = [part for part in own if resource in (part.resource, part.name)]
     if not named:
         known = {part.resource or part.name for part in own if not part.dispensable}

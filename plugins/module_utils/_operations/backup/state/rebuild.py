@@ -60,24 +60,32 @@ def plan(place: ClusterAccess, to: str, name: str) -> Result:
         place.progress(f"A rebuild from the history {begun.history} has not ended; this run finishes it")
         return Result(False, asdict(begun), f"finish the rebuild of {place.backend.environment}")
     saved = cache(lambda each: Saved(store.at(each)))
-    empty = begun.fresh if begun and noted.unfinished else losses.is_empty(place, noted)
-    if not empty and not store.history and not noted.unfinished:
-        raise Conflict(
-            f"{place.backend.environment} has data that was never saved to this store, and a rebuild would replace it: first run {place.command('site')}"
-        )
+    empty = _had_no_data(place, noted, store)
     catalog = choose.RecoveryCatalog([each.name for each in store.histories()], store.history, lambda each: saved(each).snapshots(), noted, empty, lost)
     source = choose.source(catalog, name, wanted)
     if source is None:
         place.progress("No data is absent. To return to earlier data, add -e to=... or -e history=NAME; for one service, also -e service=NAME")
         return Result(False)
     state, to = saved(source.history).load(source.snapshot.id), wanted if isinstance(wanted, str) else moments.written(wanted)
-    made = _with_parts(place, Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty), state, source.only)
+    made = Plan(source.history, source.snapshot.id, to, asked, over=source.over, fresh=empty)
+    made = _with_parts(place, made, _returning(place, made, state, source.only))
     if not empty:  # the services run, so a wrong moment must be known before they stop
         Rebuild(place, made).targets(False)
     for line in _described(place, made, source, state, catalog):
         place.progress(line)
     what = "the whole environment" if source.only is None else ", ".join(source.only)
     return Result(False, asdict(made), f"bring back {what} from the history {made.history}")
+
+
+def _had_no_data(place: ClusterAccess, noted: notes.Notes, store: Store) -> bool:
+    """Tell whether the cluster was empty before the rebuild. Raise if it has data that the store lacks."""
+    if noted.plan and noted.unfinished:
+        return noted.plan.fresh
+    empty = losses.is_empty(place, noted)
+    if not empty and not store.history:
+        unsaved = f"{place.backend.environment} has data that was never saved to this store"
+        raise Conflict(f"{unsaved}, and a rebuild would replace it: first run {place.command('site')}")
+    return empty
 
 
 def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
@@ -88,10 +96,15 @@ def _cluster_if_any(place: ClusterAccess) -> documents.Store | None:
         raise Unreachable(f"{error.message}\nSo it is unknown which data is lost. Bring the cluster back, or {remove}; then repeat this command.") from None
 
 
-def _with_parts(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> Plan:
+def _returning(place: ClusterAccess, made: Plan, state: State, only: Sequence[str] | None) -> list[Part]:
     parts = [part for part in state.parts if only is None or part.name in only]
     if made.fresh and not any(made.asked.values()) and place.rds_name and losses.has_instance(place):
-        parts = [part for part in parts if part.kind != "rds"]  # RDS has outlived the cluster, and is newer than any backup
+        # RDS has outlived the cluster, and is newer than any backup.
+        return [part for part in parts if part.kind != "rds"]
+    return parts
+
+
+def _with_parts(place: ClusterAccess, made: Plan, parts: Sequence[Part]) -> Plan:
     server = [part for part in parts if part.kind == "postgres"]
     absent = server and (place.cluster is None or losses.lacks_server(place.cluster.client, server[0]))
     # An attempt with another moment may have left all or half of a server in a new cluster. Its databases are then swapped, too.

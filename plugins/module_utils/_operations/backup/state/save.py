@@ -68,20 +68,40 @@ def save(place: ClusterAccess, request: Request, check_mode: bool, with_parts: s
         if with_parts:
             raise NotFound(said)
         return Result(warnings=[f"nothing was saved, because {said}"])
-    # Before its roles have run, and after a teardown has begun, an environment has nothing that may take the place of an earlier state.
-    if losses.is_empty(place, noted) and (len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")):
+    if _has_nothing(place, cluster, store, noted):
         return Result()
     intact = [part for part in place.parts if with_parts and now[part.name] and part.name not in lost]
-    points = [part.name for part in intact] if check_mode or not intact else _save_parts(place, cluster, store, intact, with_parts)
+    points = _save_parts(place, cluster, store, intact, with_parts, check_mode)
     done = _save_state(place, cluster, store, replace(request, point=with_parts or request.point), check_mode)
     if not check_mode:
-        holders = {name: noted.holders[name] if name in lost else holder for name, holder in now.items() if holder or name in lost}
-        notes.write(cluster, replace(noted, history=noted.history if lost else store.history, holders=holders))
+        notes.write(cluster, _after_save(noted, store.history, now, lost))
     return Result([*points, *done.saved], [*warnings, *done.warnings])
 
 
-def _save_parts(place: ClusterAccess, cluster: documents.Store, store: Store, intact: Sequence[Part], name: str) -> list[str]:
+def _has_nothing(place: ClusterAccess, cluster: documents.Store, store: Store, noted: notes.Notes) -> bool:
+    """Before its roles have run, and after a teardown has begun, nothing may take the place of an earlier state."""
+    if not losses.is_empty(place, noted):
+        return False
+    return len(store.histories()) > 1 or not cluster.get(cache.GROUP, "results/secrets_result.json")
+
+
+def _after_save(noted: notes.Notes, current: str, now: Mapping[str, str], lost: Sequence[str]) -> notes.Notes:
+    """Note the holders of the data. Lost data keeps its earlier holder and history, from which it can return."""
+    holders = {name: noted.holders[name] if name in lost else now[name] for name in now if now[name] or name in lost}
+    return replace(noted, history=noted.history if lost else current, holders=holders)
+
+
+def _save_parts(
+    place: ClusterAccess,
+    cluster: documents.Store,
+    store: Store,
+    intact: Sequence[Part],
+    name: str,
+    check_mode: bool,
+) -> list[str]:
     """Return the names of the saved parts. Some can't be saved before the first release, and have no data until then."""
+    if check_mode or not intact:
+        return [part.name for part in intact]
     namespace = place.backend.services_namespace
     early = not history.current(history.read(cluster.client, namespace, namespace))
     return [point.part for point in parts.save(place.context(store), intact, name, quick=True, early=early)]

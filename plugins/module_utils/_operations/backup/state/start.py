@@ -68,18 +68,26 @@ def check(place: ClusterAccess, request: Request, check_mode: bool) -> Result:
     in_use = any(each.in_use for each in absent)
     if not absent and not noted.unfinished:
         return Result()
-    said = [line for each in absent for line in (each.said, *(f"  next:  {command}" for command in each.commands))]
-    embedded = place.backend.provider == "kind" and not any(each.on_aws for each in absent)
-    if not (request.chosen or request.snapshot or embedded) or (in_use and not request.whole):
-        empty = f"{place.command('site', start=EMPTY)}  # or start without it, in a new history; the store keeps the old one"
-        raise Conflict("\n".join([f"{place.backend.environment} would start without its data, so nothing was changed", *said, f"  next:  {empty}"]))
+    _refuse_empty(place, absent, request, in_use)
     begins = request.begins and not check_mode and (in_use or noted.unfinished)
     if begins:
-        _begin(place, noted, [name for each in absent for name in each.lost], in_use)
+        _begin(place, noted, absent, in_use)
     told = [f"{place.backend.environment} starts empty, and this stays as it is: {each.said.strip()}. To bring it back: {each.commands[0]}" for each in absent]
     for line in told if not begins else ():
         place.progress(line)
     return Result(in_use or noted.unfinished, begins, told)
+
+
+def _refuse_empty(place: ClusterAccess, absent: Sequence[Absent], request: Request, in_use: bool) -> None:
+    embedded = place.backend.provider == "kind" and not any(each.on_aws for each in absent)
+    if (request.chosen or request.snapshot or embedded) and (request.whole or not in_use):
+        return
+    lines = [f"{place.backend.environment} would start without its data, so nothing was changed"]
+    for each in absent:
+        lines += [each.said, *(f"  next:  {command}" for command in each.commands)]
+    empty = place.command("site", start=EMPTY)
+    lines.append(f"  next:  {empty}  # or start without it, in a new history; the store keeps the old one")
+    raise Conflict("\n".join(lines))
 
 
 def _refuse_unfinished(place: ClusterAccess, noted: Notes, request: Request) -> None:
@@ -146,11 +154,12 @@ def _in_a_snapshot(place: ClusterAccess, request: Request) -> Absent | None:
     return None
 
 
-def _begin(place: ClusterAccess, noted: Notes, lost: Sequence[str], in_use: bool) -> None:
+def _begin(place: ClusterAccess, noted: Notes, absent: Sequence[Absent], in_use: bool) -> None:
     """Leave the history that has the lost data, so that nothing expires it. A cluster without one gets it from the role ``backup``."""
     assert place.cluster is not None
     if in_use:
         stores.opened(place.given, place.progress).begin_history()
+    lost = [name for each in absent for name in each.lost]
     if lost:
         noted = replace(noted, earlier=noted.history, emptied=lost)
     notes.write(place.cluster, replace(noted, holders={name: each for name, each in noted.holders.items() if lost and name not in lost}, plan=None))

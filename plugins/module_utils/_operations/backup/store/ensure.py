@@ -23,6 +23,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Label, Memory, Store
 
 _NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a disaster: list files with public keys, such as [inventories/keys/ada.age.pub]"
+People = dict[str, list[str]]
+"""The public keys of each recipient."""
 
 
 @dataclass(frozen=True)
@@ -34,7 +36,8 @@ class Plan:
     memory: Memory
     label: Label | None
     password: str = field(repr=False)
-    people: dict[str, list[str]]
+    people: People
+    copied: People
     bucket: dict[str, Any]
     warnings: list[str]
 
@@ -93,8 +96,26 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
     people = _people(given, check_mode, progress)
     if (velero := given.settings.velero) and velero.bucket.credentials:
         object_storage.login(given, velero.bucket.credentials, progress)
-    place = object_storage.of(given, progress)
-    expected, options = replace(memory, location="") if new_store else memory, dict[str, Any]()
+    place, options, warnings = _reach(given, check_mode, progress)
+    label = store.label_of(given, place, replace(memory, location="") if new_store else memory)
+    if label is None and isinstance(place, object_storage.InFolder):
+        _refuse_other_files(place.names(""), given.settings.store.location)
+    place.check_room(0)
+    password = store.password(given, place, label, progress) if label else ""
+    copied = {} if people else _copied(given, label, progress)
+    if given.key or label is None or people != label.recipients:
+        _try_keys(given, people or copied, progress)
+    warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
+    return Plan(given, place, memory, label, password, people, copied, options, warnings)
+
+
+def _reach(
+    given: Given,
+    check_mode: bool,
+    progress: Progress,
+) -> tuple[object_storage.ObjectStorage, dict[str, Any], list[str]]:
+    """Return the store's place, the options for ``s3_bucket``, and warnings."""
+    place, options = object_storage.of(given, progress), dict[str, Any]()
     try:
         options = bucket.wanted(given, place)
         warnings = bucket.check_lock(place, bool(options))
@@ -102,17 +123,15 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
     except object_storage.NoBucket as error:
         if not options and not check_mode:  # a first look at the plan and its cost needs no bucket
             raise
-        place, warnings = object_storage.Absent(), [] if options else [error.message]
-    label = store.label_of(given, place, expected)
-    present = place.names("") if label is None and isinstance(place, object_storage.InFolder) else []
-    if others := [name for name in present if not name.startswith(".") and name not in ("lost+found", store.WRAPPED)]:
-        raise Conflict(f"{given.settings.store.location} is no backup store, and has files such as {others[0]!r}: name a new folder in {NAME}.store.path")
-    place.check_room(0)
-    password = store.password(given, place, label, progress) if label else ""
-    if given.key or label is None or people != label.recipients:
-        _try_keys(given, people or _copied(given, label, progress), progress)
-    warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
-    return Plan(given, place, memory, label, password, people, options, warnings)
+        return object_storage.Absent(), options, [] if options else [error.message]
+    return place, options, warnings
+
+
+def _refuse_other_files(names: list[str], location: str) -> None:
+    for name in names:
+        if not name.startswith(".") and name not in ("lost+found", store.WRAPPED):
+            step = f"name a new folder in {NAME}.store.path"
+            raise Conflict(f"{location} is no backup store, and has files such as {name!r}: {step}")
 
 
 def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progress: Progress) -> Result:
@@ -153,7 +172,7 @@ def leave(given: Given, check_mode: bool, progress: Progress) -> bool:
     return changed
 
 
-def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, list[str]]:
+def _people(given: Given, check_mode: bool, progress: Progress) -> People:
     """Check the settings against their environment, and return the public keys of each recipient."""
     where = given.settings.store
     if given.settings.velero:
@@ -171,7 +190,7 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> dict[str, lis
     return keys.recipients(given.settings.recipients)
 
 
-def _copied(given: Given, label: Label | None, progress: Progress) -> dict[str, list[str]]:
+def _copied(given: Given, label: Label | None, progress: Progress) -> People:
     """Return the generated key as a recipient if the run was given a copy of it."""
     earlier = label.recipients.get(keys.GENERATED) if label and given.key else None
     found = keys.public(keys.key_file(given.key), progress) if earlier else []
@@ -216,12 +235,12 @@ def _keep_from_git(key: Path, project_dir: Path) -> None:
             files.write(rules, b"\n".join([*lines, b"*.key", b""]), 0o644)
 
 
-def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
+def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[People, list[str]]:
     """Wrap the password again if the people have changed, or a file is lost. Return the people and the changes."""
     people, where = planned.people, made.given.settings.store
     changes = list[str]()
     if not people and isinstance(where, Folder):
-        people, changes = _put_key(made, where, planned.label, check_mode)
+        people, changes = _put_key(made, where, planned.copied, check_mode)
         if check_mode:
             return people, changes
 
@@ -237,9 +256,8 @@ def _wrap(made: Store, planned: Plan, check_mode: bool) -> tuple[dict[str, list[
     return people, [*changes, f"wrap its password for {', '.join(sorted(people))}"]
 
 
-def _put_key(made: Store, where: Folder, label: Label | None, check_mode: bool) -> tuple[dict[str, list[str]], list[str]]:
+def _put_key(made: Store, where: Folder, kept: People, check_mode: bool) -> tuple[People, list[str]]:
     """Put a key beside the store. If the run was given a copy of the generated one, take that: a new key would lock out the rest of the run."""
-    kept = _copied(made.given, label, made.progress)
     changes = [f"copy the key to {where.key_file}" if kept else f"generate the key {where.key_file}"]
     if check_mode:
         return kept or {keys.GENERATED: []}, changes
@@ -253,13 +271,14 @@ def _put_key(made: Store, where: Folder, label: Label | None, check_mode: bool) 
 
 
 def _history(made: Store, memory: Memory, wanted: str, check_mode: bool) -> tuple[Store, list[str]]:
-    own = memory.history if memory.id == made.id and memory.history in made.place.names(store.HISTORIES) else ""
+    own = memory.history_in(made.place, made.id)
     name = "" if wanted == "new" else wanted or own
     if not name:
         return replace(made, history="new") if check_mode else made.begin_history(), ["begin a history"]
     where = made.given.settings.store
-    respelled = isinstance(where, Folder) and where.relative and not memory.is_for(where)
-    if memory == Memory(made.location, made.id, name) and not respelled:
+    # Other checkouts find a store by its relative path, so the note must have that, too.
+    has_path = not (isinstance(where, Folder) and where.relative) or memory.is_for(where)
+    if has_path and (memory.location, memory.id, memory.history) == (made.location, made.id, name):
         return replace(made, history=name), []
     return made.at(name) if check_mode else made.adopt(name), [f"go on with the history {name}"]
 
@@ -282,5 +301,5 @@ def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) ->
     if memory.location and (memory.location, memory.id) != (made.location, made.id):
         other = "" if memory.id == made.id else ", which has none of those backups"
         yield f"this cluster has saved to {printable(memory.location)} until now, and goes on in {made.location}{other}"
-    if memory.id == made.id and memory.history != made.history and memory.history not in made.place.names(store.HISTORIES):
+    if memory.id == made.id and memory.history != made.history and not memory.history_in(made.place, made.id):
         yield f"the backup store {made.location} lacks the history {printable(memory.history)} with this cluster's backups: it may be an older copy"

@@ -61,7 +61,11 @@ class Memory:
     location: str = ""
     id: str = ""
     history: str = ""
-    relative: str = field(default="", compare=False)
+    relative: str = ""
+
+    def history_in(self, place: object_storage.ObjectStorage, store_id: str) -> str:
+        """Return the cluster's history if this store has it, else an empty text."""
+        return self.history if self.id == store_id and self.history in place.names(HISTORIES) else ""
 
     def is_for(self, folder: Folder) -> bool:
         """Whether the note was written for this relative path, in whichever checkout."""
@@ -161,7 +165,7 @@ def found(given: Given, progress: Progress) -> Store | None:
     label = label_of(given, place, memory)
     if label is None:
         return None
-    history = memory.history if memory.id == label.id and memory.history in place.names(HISTORIES) else ""
+    history = memory.history_in(place, label.id)
     return Store(given, place, password(given, place, label, progress), history, progress)
 
 

@@ -8,7 +8,7 @@ import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
@@ -72,9 +72,7 @@ def save(task: Task, clock: Clock, progress: Progress) -> dict[str, Any]:
 
 def _save_data(task: Task, last: Saved | None, clock: Clock, progress: Progress) -> Saved:
     at, live = clock.now(), task.method == "files"
-    source = task.volume if live else task.scratch(DATA)
-    tables = mysql.dump(task.server, source / mysql.FILE) if task.method == "mysql" else None
-    used = redis.copy(task.volume, source) if task.method == "redis" else tables != {}
+    source, tables, used = _source(task)
     before, after = task.scratch("before") / FILES, task.scratch(RECORD) / FILES
     known = _known(task, last) if live else None
     data, since = last.data if last and known else "", int((at - _MAPPED).timestamp() * 1e9)
@@ -84,8 +82,8 @@ def _save_data(task: Task, last: Saved | None, clock: Clock, progress: Progress)
             known, data = None, ""
         listing.write(before, listing.hashed(source, listing.read(known) if known else ()))
         entries = sum(not entry.folder for entry in listing.read(before)) if used else 0
-        if not entries and last and last.entries and not task.may_be_empty:
-            raise _empty(last.at)
+        if not entries:
+            _refuse_emptied(task, last)
         data = repository.save(source, [DATA], data)
         at = clock.now() if live else at  # the end, so that a point holds nothing that was written after its moment
         listing.write(known := after, listing.settled(source, listing.read(before), since) if live else listing.read(before))
@@ -98,6 +96,15 @@ def _save_data(task: Task, last: Saved | None, clock: Clock, progress: Progress)
     return Saved("", data, at, task.name, entries, sum(entry.size for entry in listing.read(after)))
 
 
+def _source(task: Task) -> tuple[Path, listing.Summary | None, bool]:
+    """Fill the folder to save. Return it, the fingerprint of MySQL's tables, and whether its files count as data."""
+    folder = task.volume if task.method == "files" else task.scratch(DATA)
+    if task.method == "mysql":
+        tables = mysql.dump(task.server, folder / mysql.FILE)
+        return folder, tables, tables != {}
+    return folder, None, redis.copy(task.volume, folder) if task.method == "redis" else True
+
+
 def _known(task: Task, last: Saved | None) -> Path | None:
     """Return the listing of the last point. If it is damaged, all files are read again."""
     if last:
@@ -107,12 +114,14 @@ def _known(task: Task, last: Saved | None) -> Path | None:
     return None
 
 
-def _empty(since: datetime) -> Conflict:
-    return Conflict(
-        f"it is empty, but had data at {since:%Y-%m-%dT%H:%M:%SZ}, so nothing was saved and nothing expires. If the data is lost, run restore.yml; "
-        "if this is normal, set may_be_empty for its claim in slipway_backups.claims",
-        empty=True,
-    )
+def _refuse_emptied(task: Task, last: Saved | None) -> None:
+    if last and last.entries and not task.may_be_empty:
+        raise Conflict(
+            f"it is empty, but had data at {last.at:%Y-%m-%dT%H:%M:%SZ}, so nothing was saved and nothing expires. "
+            "If the data is lost, run restore.yml; "
+            "if this is normal, set may_be_empty for its claim in slipway_backups.claims",
+            empty=True,
+        )
 
 
 def restore(task: Task, progress: Progress) -> dict[str, Any]:
