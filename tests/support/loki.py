@@ -13,15 +13,16 @@ import re
 import ssl
 import sys
 from dataclasses import dataclass, field
+from datetime import datetime
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qsl, urlsplit
 
 USERNAME, TENANT = "slipway", "shop"
 _LARGEST = 4 << 20
 _TEXT = r'"(?:[^"\\]|\\.)*"'
-_QUERY = re.compile(rf"\{{((?:\w+=~?{_TEXT},?)+)\}}(?: \|= ({_TEXT}))?")
+_QUERY = re.compile(rf"\{{((?:\w+(?:=~?|!~){_TEXT},?)+)\}}(?: \|= ({_TEXT}))?")
 
 
 @dataclass
@@ -45,17 +46,24 @@ class Loki:
                 self.lines[json.dumps(stream["stream"]), time, text] = stream["stream"]
         return 204, None
 
-    def query(self, query: str) -> tuple[int, Any]:
+    def query(self, query: str, start: str = "1970-01-01T00:00:00Z", limit: str = "100", direction: str = "backward") -> tuple[int, Any]:
         if not (parsed := _QUERY.fullmatch(query)):
             return 400, "parse error"
-        conditions = re.findall(rf"(\w+)=(~?)({_TEXT})", parsed[1])
-        wanted = {name: json.loads(text) if tilde else re.escape(json.loads(text)) for name, tilde, text in conditions}
+        if int(limit) > 5000:
+            return 400, "max entries limit per query exceeded"
+        conditions = [(name, test, json.loads(text)) for name, test, text in re.findall(rf"(\w+)(=~?|!~)({_TEXT})", parsed[1])]
+
+        def fits(label: str, test: str, value: str) -> bool:
+            return label == value if test == "=" else bool(re.fullmatch(value, label)) == (test == "=~")
+
         found = [
             {"stream": labels, "values": [[time, text]]}
-            for (_, time, text), labels in list(self.lines.items())
-            if json.loads(parsed[2] or '""') in text and all(re.fullmatch(pattern, labels.get(name, "")) for name, pattern in wanted.items())
+            for (_, time, text), labels in sorted(self.lines.items(), key=lambda each: int(each[0][1]), reverse=direction == "backward")
+            if int(time) >= datetime.fromisoformat(start).timestamp() * 1e9
+            and json.loads(parsed[2] or '""') in text
+            and all(fits(labels.get(name, ""), test, value) for name, test, value in conditions)
         ]
-        return 200, {"status": "success", "data": {"resultType": "streams", "result": found[-100:]}}
+        return 200, {"status": "success", "data": {"resultType": "streams", "result": found[: int(limit)]}}
 
     def handler(self) -> type[BaseHTTPRequestHandler]:
         loki = self
@@ -70,7 +78,7 @@ class Loki:
                 elif (self.command, parts.path, self.headers["Content-Type"]) == ("POST", "/loki/api/v1/push", "application/json"):
                     status, answer = loki.push(body)
                 else:
-                    status, answer = loki.query(parse_qs(parts.query)["query"][0]) if parts.path == "/loki/api/v1/query_range" else (404, "not found")
+                    status, answer = loki.query(**dict(parse_qsl(parts.query))) if parts.path == "/loki/api/v1/query_range" else (404, "not found")
                 self.send_response(status)
                 self.end_headers()
                 self.wfile.write(b"" if answer is None else json.dumps(answer).encode())

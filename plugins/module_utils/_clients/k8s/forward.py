@@ -13,13 +13,15 @@ import socket
 import ssl
 import threading
 from contextlib import closing, suppress
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import ENDPOINT_SLICE, SERVICE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import SERVICE_NAME
+
+if TYPE_CHECKING:  # the daily commands start without the client
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 
 _NAME = re.compile(r"([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?")
 _DATA = b"\0"  # the channel; the next one has errors
@@ -41,6 +43,8 @@ def service_of(url: str) -> Service | None:
 
 def connect(client: Client, service: Service) -> socket.socket:
     """Return a socket that leads to a ready pod of the Service. The tunnel ends when the socket is closed."""
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+
     pod, port = _endpoint(client, service)
     path = f"/api/v1/namespaces/{service.namespace}/pods/{pod}/portforward?ports={port}"
     stream = execute.open_stream(client.access, path, f"forwarding a port of {service.namespace}/{pod}", _SECONDS, [execute.V4])
@@ -59,7 +63,7 @@ def _endpoint(client: Client, service: Service) -> tuple[str, int]:
         raise NotFound(f"{what} has no port {service.port}; it has {', '.join(map(str, names)) or 'none'}")
     ready = [
         (endpoint["targetRef"]["name"], port["port"])
-        for piece in client.find(ENDPOINT_SLICE, service.namespace, f"kubernetes.io/service-name={service.name}")
+        for piece in client.find(ENDPOINT_SLICE, service.namespace, f"{SERVICE_NAME}={service.name}")
         for port in piece.get("ports") or []
         for endpoint in piece.get("endpoints") or []
         if port.get("name", "") == names[service.port] and endpoint.get("conditions", {}).get("ready") and "targetRef" in endpoint

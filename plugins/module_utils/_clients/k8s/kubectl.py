@@ -10,7 +10,7 @@ import subprocess
 from collections.abc import Generator, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import IO
+from typing import IO, TYPE_CHECKING
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing, NotFound
@@ -18,6 +18,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+
+if TYPE_CHECKING:  # the daily commands start without the client
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 
 _GROUPS = {"deployments": "apis/apps/v1", "cronjobs": "apis/batch/v1", "networkpolicies": "apis/networking.k8s.io/v1"}
 _DEADLINE = "--request-timeout=30s"
@@ -36,6 +39,12 @@ class Kubectl:
         """Take the embedded cluster's kubectl, or else the user's, or else download the pinned one."""
         found = shutil.which("kubectl", path=kubeconfig.parent / "bin") or shutil.which("kubectl") or _pinned(progress)
         return cls(str(found), kubeconfig, namespace)
+
+    def client(self) -> Client:
+        """Return the full client for the same cluster. Its import takes about a second."""
+        from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+
+        return Client.open(self.kubeconfig)
 
     def argv(self, *words: str) -> list[str]:
         return [self.program, f"--kubeconfig={self.kubeconfig}", f"--namespace={self.namespace}", *words]

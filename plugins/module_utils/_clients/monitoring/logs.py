@@ -8,16 +8,57 @@ import json
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
+from urllib.parse import urlencode
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address, Server
+
+if TYPE_CHECKING:  # the daily commands start without the client
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+
+_LABEL = "kubernetes.pod_labels."
+_GENERATED = "-[a-z0-9]+-[a-z0-9]{5}"  # by a Deployment or a CronJob and then by its ReplicaSet or Job
+
+
+@dataclass(frozen=True)
+class Search:
+    """The last ``most`` lines of the ``service``, or else of all ``services``. Empty texts mean all.
+
+    ``without``: the pod of each container to leave out, by the container's id.
+    """
+
+    namespace: str
+    services: Sequence[str]
+    service: str
+    process: str
+    pod: str
+    since: datetime | None
+    most: int
+    without: Mapping[str, str]
+
+
+class StoredLine(NamedTuple):
+    """``time``: in RFC 3339."""
+
+    time: str
+    pod: str
+    text: str
 
 
 @dataclass(frozen=True)
 class VictoriaLogs:
     server: Server
+    most: ClassVar[int] = 20_000
+
+    def lines(self, search: Search) -> list[StoredLine]:
+        body = self.server.send("/select/logsql/query?" + urlencode({"query": _logsql(search)}))
+        return [_joined(read_json(each, "a line of the log store")) for each in body.splitlines()]
 
     def has_word(self, word: str) -> bool:
         """Tell whether a line has the word in any field: each service has its own name for the id of a request."""
@@ -33,25 +74,102 @@ class VictoriaLogs:
 
 @dataclass(frozen=True)
 class Loki:
-    """The lines of the last hour, with the labels that the log agent gives them. Source: https://grafana.com/docs/loki/latest/reference/loki-http-api/"""
+    """The lines have the labels that the log agent gives them. ``has_word`` and ``has_pods`` search the last hour.
+
+    Source: https://grafana.com/docs/loki/latest/reference/loki-http-api/
+    """
 
     server: Server
     environment: str
+    most: ClassVar[int] = 5_000
+    """By default, Loki refuses to return more (max_entries_limit_per_query)."""
+
+    def lines(self, search: Search) -> list[StoredLine]:
+        """Without ``since``, search the last week: Loki needs a start, and refuses long ranges."""
+        query = {
+            "query": _logql(self.environment, search),
+            "start": stamp(search.since or utc_now() - timedelta(days=7)),
+            "limit": str(min(search.most, self.most)),
+            "direction": "backward",
+        }
+        return self.server.read("/loki/api/v1/query_range", query, _of_streams)
 
     def has_word(self, word: str) -> bool:
         return self._finds(f'{{environment="{self.environment}"}} |= {json.dumps(word)}')
 
     def has_pods(self, pods: Sequence[str]) -> bool:
-        return bool(pods) and self._finds(f'{{environment="{self.environment}",pod=~{json.dumps("|".join(map(re.escape, pods)))}}}')
+        return bool(pods) and self._finds(f'{{environment="{self.environment}",pod=~{json.dumps(_any_of(pods))}}}')
 
     def _finds(self, query: str) -> bool:
         return self.server.read("/loki/api/v1/query_range", {"query": query, "limit": "1"}, lambda answer: len(answer["data"]["result"]) > 0)
 
 
-def of(result: Mapping[str, Any], client: Client, ca_file: Path | None) -> VictoriaLogs | Loki | None:
+def of(result: Mapping[str, Any], client: Client | Kubectl, ca_file: Path | None) -> VictoriaLogs | Loki | None:
     """Read the role's result (``observability_result``). Return None if it names no store of logs."""
     address = Address.of(result, "loki")
     if address is None:
         return None
     server = Server(address, client, ca_file)
     return Loki(server, result["environment"]) if address.setting else VictoriaLogs(server)
+
+
+def _logsql(search: Search) -> str:
+    def among(name: str, *values: str) -> str:
+        return f"{json.dumps(name)}:in({','.join(json.dumps(value, ensure_ascii=False) for value in values)})"
+
+    if components := labels.COMPONENTS.get(search.process):
+        process = among(_LABEL + labels.COMPONENT, *components)
+    else:
+        process = among(_LABEL + labels.PROCESS, search.process)
+    filters = [
+        (among("kubernetes.pod_namespace", search.namespace), True),
+        (among(_LABEL + labels.MANAGED, "slipway"), True),
+        (among(_LABEL + labels.INSTANCE, search.service), search.service),
+        (process, search.process),
+        (among("kubernetes.pod_name", search.pod), search.pod),
+        (f"_time:>={stamp(search.since)}", search.since),
+        (f"!{among('kubernetes.container_id', *search.without)}", search.without),
+    ]
+    return " ".join(text for text, applies in filters if applies) + f" | sort by (_time desc) limit {search.most}"
+
+
+def _joined(fields: Mapping[str, str]) -> StoredLine:
+    """VictoriaLogs has split a line of JSON into fields, so it is put together again."""
+    own = {key: value for key, value in fields.items() if not key.startswith(("_", "kubernetes."))}
+    message = fields.get("_msg", "")
+    text = json.dumps({"message": message, **own}, ensure_ascii=False) if own else message
+    return StoredLine(fields["_time"], fields.get("kubernetes.pod_name", ""), text)
+
+
+def _logql(environment: str, search: Search) -> str:
+    """Loki has no label for a process or a container's id, so the names of pods stand in for both."""
+    services = f"({_any_of([search.service] if search.service else search.services)})"
+    names = {
+        "": "",
+        labels.WEB: f"{services}(-{labels.NEXT}|-primary)?{_GENERATED}",
+        "migrate": f".+-(migrate|plan){_GENERATED}",
+        labels.RUN: ".+-run-[0-9a-f]{6}",
+    }
+    conditions = [
+        ("environment=", environment),
+        ("namespace=", search.namespace),
+        ("app=~", f"{services}(-primary)?"),
+        ("pod=~", names.get(search.process, f"{services}-{re.escape(search.process)}(-primary)?{_GENERATED}")),
+        ("pod=", search.pod),
+        ("pod!~", _any_of(sorted(set(search.without.values())))),
+    ]
+    return "{" + ",".join(test + json.dumps(value, ensure_ascii=False) for test, value in conditions if value) + "}"
+
+
+def _of_streams(answer: Any) -> list[StoredLine]:
+    found = []
+    for stream in answer["data"]["result"]:
+        for nanoseconds, text in stream["values"]:
+            seconds, rest = divmod(int(nanoseconds), 10**9)
+            time = f"{datetime.fromtimestamp(seconds, UTC):%Y-%m-%dT%H:%M:%S}.{rest:09}Z"
+            found.append(StoredLine(time, stream["stream"].get("pod", ""), text))
+    return found
+
+
+def _any_of(names: Sequence[str]) -> str:
+    return "|".join(map(re.escape, names))

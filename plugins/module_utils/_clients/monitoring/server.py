@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from pathlib import Path
 from ssl import SSLCertVerificationError
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound, SlipwayError, Unreachable
@@ -19,8 +19,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import reasons, urls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import forward
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+
+if TYPE_CHECKING:  # the daily commands start without the client
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 
 T = TypeVar("T")
 
@@ -56,7 +59,13 @@ class Address:
 class Server:
     """``ca_file``: the authority of the gateway, which serves Slipway's own stores. ``secret``: the credential, if it is not in the cluster yet."""
 
-    def __init__(self, address: Address, client: Client, ca_file: Path | None = None, secret: str | None = None) -> None:
+    def __init__(
+        self,
+        address: Address,
+        client: Client | Kubectl,
+        ca_file: Path | None = None,
+        secret: str | None = None,
+    ) -> None:
         self._address, self._client, self._given = address, client, secret
         self._ca_file = None if address.setting else ca_file
         self.name = f"{address.url} ({address.setting})" if address.setting else address.url
@@ -106,15 +115,21 @@ class Server:
 
     @cached_property
     def _site(self) -> HttpEndpoint:
-        service = forward.service_of(self._address.url)
-        return HttpEndpoint(self._address.url, self._ca_file, self._address.ca, partial(forward.connect, self._client, service) if service else None)
+        tunnel = None
+        if service := forward.service_of(self._address.url):
+            client = self._client.client() if isinstance(self._client, Kubectl) else self._client
+            tunnel = partial(forward.connect, client, service)
+        return HttpEndpoint(self._address.url, self._ca_file, self._address.ca, tunnel)
 
     @cached_property
     def _secret(self) -> str:
         place = self._address.secret
         if self._given is not None or not place:
             return self._given or ""
-        found = self._client.get(SECRET, place["namespace"], place["name"]) or {}
+        if isinstance(self._client, Kubectl):
+            found = self._client.get(SECRET.plural, place["name"], place["namespace"])
+        else:
+            found = self._client.get(SECRET, place["namespace"], place["name"]) or {}
         if place["key"] not in (found.get("data") or {}):
             raise Denied(f"the credential for {self.name} is missing: Secret {place['namespace']}/{place['name']} has no key `{place['key']}`")
         return base64.b64decode(found["data"][place["key"]]).decode(errors="replace").strip()

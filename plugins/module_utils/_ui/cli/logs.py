@@ -70,8 +70,8 @@ class Source:
         return self.pod if self.main else f"{self.pod}/{self.container}"
 
 
-Gone = Callable[[LogFilter, Collection[str]], list[Line]]
-"""Returns the stored lines, except those of the containers with these identities."""
+Gone = Callable[[LogFilter, Collection[Source]], list[Line]]
+"""Returns the stored lines, except those of these containers."""
 
 
 def moment(text: str, now: datetime) -> datetime:
@@ -125,7 +125,7 @@ class Reader:
         """Show the lines up to now, and return their number."""
         query = {"tailLines": str(self.wanted.lines)} if self.wanted.lines is not None else {}
         streams: list[Iterable[Line]] = [self._read(each, self._start(each, query)) for each in found]
-        merged: Iterable[Line] = heapq.merge(*streams, gone(self.wanted, [each.identity for each in found]) if gone else ())
+        merged: Iterable[Line] = heapq.merge(*streams, gone(self.wanted, found) if gone else ())
         count = 0
         for line in merged if self.wanted.lines is None else deque(merged, self.wanted.lines):
             self.show(line)

@@ -193,12 +193,11 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
     service = line.service and place.service(line.service)
     wanted = logs.LogFilter(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
 
-    def gone(wanted: logs.LogFilter, alive: Collection[str]) -> list[logs.Line]:
+    def gone(wanted: logs.LogFilter, alive: Collection[logs.Source]) -> list[logs.Line]:
         from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import store
 
         try:
-            pages, ca_file = place.result("observability", fresh=False), place.result("ingress", fresh=False).get("ca_file", "")
-            return store.read(place.kubectl, pages, ca_file, wanted, alive, say)
+            return store.read(place, wanted, alive)
         except SlipwayError as error:
             say(f"the lines of pods that are gone are missing: {error.message}")
             return []

@@ -2,18 +2,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """./slipway of a new project, as a process, with stand-ins for kubectl and ansible-playbook."""
 
+import base64
 import json
 import os
+import random
 import signal
 import subprocess
 import sys
 import threading
+import time
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import files
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import logs, store
+from support import loki
+from support.serving import Handler, serving
 from support.tree import CHECKOUT
 
 KUBECTL = """
@@ -122,9 +126,90 @@ def test_following_repeats_no_line_and_finds_new_pods(project):
     assert ["2026-12-01T10:00:00Z"] in [parse_qs(urlsplit(words[2]).query).get("sinceTime") for words in project.calls("get")]
 
 
-def test_names_stay_data_in_the_query_for_the_store():
-    query = store.query("ns", logs.LogFilter("shop", pod='x") or *'), ["a"], 5)
-    assert r'"kubernetes.pod_name":in("x\") or *") !"kubernetes.container_id":in("a")' in query
+def observed(project, password="planted", **result):
+    """Leave the results that name a log store, and its password in the cluster."""
+    results = project.folder / ".slipway/prod/results"
+    results.mkdir(exist_ok=True)
+    for name, content in {"observability_result": {"environment": "prod", **result}, "ingress_result": {}}.items():
+        (results / f"{name}.json").write_text(json.dumps({name: content}))
+    project.answers["stores/secrets/login"] = {"data": {"password": base64.b64encode(password.encode()).decode()}}
+
+
+def test_the_own_store_gets_its_password_and_names_as_data_and_needs_no_slow_package(project):
+    asked = []
+
+    class Store(Handler):
+        def body(self):
+            asked.append((self.headers["Authorization"], parse_qs(urlsplit(self.path).query)["query"][0]))
+            return json.dumps({"_time": "2026-12-01T10:00:00.5Z", "_msg": "bye", "level": "info", "kubernetes.pod_name": "old"}).encode()
+
+    pod = 'x") or *'
+    project.answers |= {"ns/pods": {"items": [running(pod, containerID="a")]}, f"ns/pods/{pod}/log": "2026-12-01T10:00:01Z hello"}
+    with serving(Store) as url:
+        observed(project, url=f"{url}/", login={"namespace": "stores", "secret": "login", "username": "admin"})
+        out, err, status = project.run("logs", "--pod", pod, "--since", "2026-12-01", python=["-X", "importtime"])
+    assert ([line[21:] for line in out.splitlines()], status) == (['old {"message": "bye", "level": "info"}', f"{pod} hello"], 0)
+    ((login, query),) = asked
+    assert login == "Basic " + base64.b64encode(b"admin:planted").decode()
+    assert r'"kubernetes.pod_name":in("x\") or *") _time:>=2026-12-01T00:00:00Z !"kubernetes.container_id":in("a")' in query
+    assert not {"ansible", "kubernetes", "boto3", "yaml", "urllib3", "cryptography"} & {line.rpartition("|")[2].strip() for line in err.splitlines()}
+
+
+@pytest.fixture
+def teams_loki(project):
+    store = loki.Loki("planted")
+    with serving(store.handler()) as url:
+        secret = {"namespace": "stores", "name": "login", "key": "password"}
+        address = {"url": url, "setting": "observability_loki", "username": loki.USERNAME, "tenant": loki.TENANT, "secret": secret}
+        observed(project, stack={"loki": address})
+        yield store
+
+
+def push(store, pod, age, text, **labels):
+    stream = {"environment": "prod", "namespace": "ns", "app": "shop", "pod": pod, **labels}
+    store.push(json.dumps({"streams": [{"stream": stream, "values": [[str(time.time_ns() - int(age * 1e9)), text]]}]}).encode())
+
+
+GONE = {
+    "web": ["shop-6d4b75cb6d-x2x9z", "shop-next-7c9f8d-b5k2p", "shop-primary-58d9c-q7w4n"],
+    "worker": ["shop-worker-5f6d8b-m4n5p"],
+    "worker-two": ["shop-worker-two-29341440-z8x7c"],
+    "migrate": ["shop-migrate-0a1b2c3d4e-k9j8h"],
+    "run": ["shop-run-0a1b2c"],
+}
+
+
+@pytest.mark.parametrize("process", ["", "web", "worker", "migrate", "run"])
+def test_loki_adds_the_lines_of_pods_that_are_gone(project, teams_loki, process):
+    pods = [(name, pod) for name, names in GONE.items() for pod in names]
+    random.Random(process).shuffle(pods)
+    for number, (_, pod) in enumerate(pods):
+        push(teams_loki, pod, 600 - number / 3, "bye", app="shop-primary" if "primary" in pod else "shop")
+        for other in ({"environment": "stage"}, {"namespace": "other"}, {"app": "backup"}):
+            push(teams_loki, pod, 500, "foreign", **other)
+        push(teams_loki, pod, 7200, "too old")
+    alive = "shop-6d4b75cb6d-aaaaa"
+    push(teams_loki, alive, 1, "hello")
+    project.answers |= {"ns/pods": {"items": [running(alive)]}, f"ns/pods/{alive}/log": "2999-01-01T00:00:00Z hello"}
+    out, err, status = project.run("logs", "--since", "1h", *(["--process", process] if process else []))
+    wanted = [f"{pod} bye" for name, pod in pods if process in ("", name)] + ([f"{alive} hello"] if process in ("", "web") else [])
+    assert ([line[21:] for line in out.splitlines()], err, status) == (wanted, "", 0)
+
+
+@pytest.mark.slow
+def test_loki_gives_the_newest_lines_if_no_pod_is_left_and_its_limit_is_named(project, teams_loki):
+    for number in range(5001):
+        push(teams_loki, "gone", 86400 - number, str(number))
+    assert [line.split()[-1] for line in project.run("logs", "shop", "--lines", "2")[0].splitlines()] == ["4999", "5000"]
+    out, err, _ = project.run("logs", "--lines", "9000")
+    assert (len(out.splitlines()), "only the last 5000 lines" in err) == (5000, True)
+
+
+def test_a_refusal_of_loki_is_explained_without_the_password(project, teams_loki):
+    teams_loki.password = "another"
+    _, err, _ = project.run("logs")
+    assert "(observability_loki) refused the credentials" in err
+    assert base64.b64encode(f"{loki.USERNAME}:planted".encode()).decode() not in err
 
 
 def test_run_passes_the_status_on_and_leaves_no_pod(project):
