@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -48,15 +48,23 @@ def verdict(variables: Mapping[str, Any], typed: Mapping[str, Any], templar: Tem
         return _shown.unchecked(variables, others)
     folder = Path(variables["inventory_dir"]) if variables.get("inventory_dir") else None
     sources, member_of = files.Files(Path.cwd()), ["all", *variables.get("group_names", ())]
-    origins = {str(name): _origin(name, value, name in typed) for name, value in (*variables.items(), *typed.items())}
-    # Ansible records no place for true, false and null, and their key has that of the first file that sets it.
     paths = [Path(variables["inventory_file"]), *files.of_groups(folder, member_of)] if folder else []
-    constants = (name for name in origins if isinstance(variables[name], bool | None) and name not in typed)
-    origins |= {name: found for name in constants if (found := sources.last_with(name, paths))}
+    origins = _origins(variables, typed, lambda name: sources.last_with(name, paths))
     given = {name: reader.variable(name, origin, name in typed) for name, origin in origins.items() if origin and not _is_own(origin)}
     settings = Settings.read(lambda name: evaluated(templar, variables, name) if name in providers.CHOICES else None)
     inventory = check.Inventory(given, reader.value, settings, folder, list(variables.get("groups", ())), member_of)
     return check.check(inventory, catalogue, sources, others)
+
+
+def _origins(
+    variables: Mapping[str, Any],
+    typed: Mapping[str, Any],
+    search: Callable[[str], files.Origin | None],
+) -> dict[str, files.Origin | None]:
+    origins = {str(name): _origin(name, value, name in typed) for name, value in (*variables.items(), *typed.items())}
+    # Ansible records no place for true, false and null, and their key has that of the first file that sets it.
+    constants = (name for name in origins if isinstance(variables[name], bool | None) and name not in typed)
+    return origins | {name: found for name in constants if (found := search(name))}
 
 
 def _is_own(origin: files.Origin | None) -> bool:

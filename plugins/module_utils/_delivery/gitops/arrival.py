@@ -96,27 +96,34 @@ class SyncState:
         reverted = bool(recorded) and recorded != committed == written and self._reverts(service, recorded)
         wanted = committed if reverted else recorded or ("" if self._is_behind(service) else written)
         there = live is not None and live["image"] == (wanted or live["image"])
-        if not there and self.clone and wanted and wanted != committed:
-            if wanted == written:
-                return Verdict.NOT_YET, f"{_version(self._written(service))} is written, but not committed: commit and push {self.folder}"
-            if not self._is_behind(service):
-                return Verdict.NOT_YET, f"the last run wrote {_short(wanted)}, which {self.folder} lacks: push or merge its commit, or write the files again"
-        if stands := self._on_the_way(service):
+        stands = () if there else self._not_committed(service, wanted, written, committed)
+        if stands := stands or self._on_the_way(service) or _held_by_flagger(live, wanted):
             return stands
-        if (flagger := (live or {}).get("flagger", {})).get("reason") and flagger["image"] == (wanted or flagger["image"]):
-            rejected = flagger["state"] == primaries.REJECTED
-            return Verdict.BAD if rejected else Verdict.NOT_YET, flagger["reason"], rejected
         if not there or not live:
-            if service in self._unpushed and not self.pulled:
-                return Verdict.NOT_YET, "it is committed, but not pushed"
-            sure = self.pulled or recorded  # otherwise the clone may be behind
-            return Verdict.NOT_YET if sure else Verdict.UNKNOWN, f"the cluster does not run {_short(wanted) or 'it'}"
+            return self._not_running(service, wanted)
         if not live["as_wanted"]:
             return Verdict.NOT_YET, f"{live['ready_replicas']} of {live['replicas']} pods are ready, and not all of its pods run the new image yet"
         if not wanted and not self.pulled:
             return Verdict.UNKNOWN, "there is nothing to compare it with"
         again = "the commit was reverted, but the next run writes that version again: record the way back (docs/gitops.md)"
         return Verdict.GOOD, again if reverted else self._remark(service)
+
+    def _not_committed(self, service: str, wanted: str, written: str, committed: str) -> tuple[Any, ...]:
+        """Return the verdict if the wanted image is not in the clone's last commit."""
+        if not self.clone or not wanted or wanted == committed:
+            return ()
+        if wanted == written:
+            version = _version(self._written(service))
+            return Verdict.NOT_YET, f"{version} is written, but not committed: commit and push {self.folder}"
+        lacks = f"the last run wrote {_short(wanted)}, which {self.folder} lacks"
+        advice = "push or merge its commit, or write the files again"
+        return () if self._is_behind(service) else (Verdict.NOT_YET, f"{lacks}: {advice}")
+
+    def _not_running(self, service: str, wanted: str) -> tuple[Any, ...]:
+        if service in self._unpushed and not self.pulled:
+            return Verdict.NOT_YET, "it is committed, but not pushed"
+        sure = self.pulled or self.recorded.get(service)  # otherwise the clone may be behind
+        return Verdict.NOT_YET if sure else Verdict.UNKNOWN, f"the cluster does not run {_short(wanted) or 'it'}"
 
     def _on_the_way(self, part: str) -> tuple[Any, ...]:
         """Return the verdict if Flux has not applied the committed files of a part yet."""
@@ -195,6 +202,14 @@ def lines(found: Sequence[Arrival]) -> Iterator[str]:
     rows = [(one.service, one.committed or "-", one.running or "-", "yes" if one.verdict is Verdict.GOOD else str(one.verdict)) for one in found]
     yield from table.lines(("service", "committed", "running", "arrived"), rows)
     yield from table.lines((), [(f"{one.service}: {one.reason}",) for one in found if one.reason])
+
+
+def _held_by_flagger(live: Mapping[str, Any] | None, wanted: str) -> tuple[Any, ...]:
+    flagger = (live or {}).get("flagger", {})
+    if not flagger.get("reason") or flagger["image"] != (wanted or flagger["image"]):
+        return ()
+    rejected = flagger["state"] == primaries.REJECTED
+    return Verdict.BAD if rejected else Verdict.NOT_YET, flagger["reason"], rejected
 
 
 def _deployment(text: str | bytes, service: str, path: Path) -> Object:

@@ -15,7 +15,7 @@ first step (joining.py), and the mesh becomes strict after the last.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
 
@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import joining, refresh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
@@ -33,6 +33,7 @@ _ROUTES = ("HTTPRoute", "Route")
 _SERVING = (*_ROUTES, "Service", "NetworkPolicy", "Deployment")
 Objects = Mapping[tuple[str, str], Object]
 """The objects of a release by kind and name."""
+Ports = dict[tuple[int, str], Object]
 
 
 @dataclass(frozen=True)
@@ -67,17 +68,17 @@ def add(client: Client, request: plan.Request, progress: Progress) -> Added:
     starting, serving, leaving = steps(live, meanwhile, request.namespace)
     gone = plan.obsolete(planned) if request.prune else {}
     crossing = mesh.is_ours(meanwhile) and any(mesh.crosses(live.get(id_of(m)), m) for m in meanwhile)
-    if starting == serving == leaving == request.manifests and not any(key.kind in _SERVING for key in gone) and not crossing:
+    kinds_gone = {key.kind for key in gone}
+    if starting == serving == leaving == request.manifests and kinds_gone.isdisjoint(_SERVING) and not crossing:
         return Added(refresh.apply(client, request, progress, planned))
     _free_volumes(client, request, gone.values(), progress)
-    # An autoscaler that its workload loses must go first, or it would undo the manifest's number of pods.
-    keep = frozenset(key for key in planned.members if key.kind != "HorizontalPodAutoscaler" or _scaled(planned.members[key]) in map(id_of, gone.values()))
+    keep = _kept(planned.members, gone.values())
     start = replace(request, manifests=starting, keep=keep)
     done = reduce(joined, joining.cross(client, start, live, progress)) if crossing else refresh.apply(client, start, progress)
     if serving != starting:
         done = joined(done, engine.apply(client, replace(request, manifests=serving, keep=keep), progress))
     unrouted = replace(request, manifests=leaving, keep=frozenset(key for key in keep if key.kind not in _ROUTES))
-    first = (unrouted,) if leaving != serving or any(key.kind in _ROUTES for key in gone) else ()
+    first = (unrouted,) if leaving != serving or not kinds_gone.isdisjoint(_ROUTES) else ()
     if meanwhile != request.manifests and mesh.is_closed(request.manifests):
         return Added(done, (*first, replace(request, manifests=meanwhile)), _leave_seconds(live), request)
     return Added(done, (*first, request), _leave_seconds(live))
@@ -126,6 +127,12 @@ def _free_volumes(client: Client, request: plan.Request, gone: Iterable[Object],
                 if client.until is not None and client.clock() > client.until:
                     raise NotReady(f"the pods of {old['metadata']['name']} did not end in time, so they still hold the volume {min(claims)}; run this again")
                 client.sleep(1)
+
+
+def _kept(members: Mapping[Key, Object], gone: Collection[Object]) -> frozenset[Key]:
+    """An autoscaler that its workload loses must go first, or it would undo the manifest's number of pods."""
+    scalers = (key for key in members if key.kind == "HorizontalPodAutoscaler")
+    return frozenset(members) - {key for key in scalers if _scaled(members[key]) not in map(id_of, gone)}
 
 
 def _scaled(autoscaler: Object) -> tuple[str, str]:
@@ -195,12 +202,18 @@ def _service(name: str, live: Objects, wanted: Objects) -> Objects:
             new[_number(heir)] = heir | {"targetPort": called}
         if _number(old) not in new or (moves and target != called):
             ports[_number(old)] = {key: old[key] for key in ("name", "port", "protocol", "appProtocol") if key in old} | {"targetPort": target}
-    # A gateway finds endpoints by the name of the Service's port. So the old port keeps its name, and a new one takes it only at the end.
-    taken = {port.get("name") for port in ports.values()}
-    ports |= {key: port | {"name": f"next-{key[0]}"} if port.get("name") in taken else port for key, port in new.items() if key not in ports}
-    listed = [ports[key] if ports[key].get("name") or len(ports) == 1 else ports[key] | {"name": f"port-{key[0]}"} for key in new | ports]
+    listed = _named_ports(ports, new)
     changed = {("Service", name): service | {"spec": service["spec"] | {"ports": listed}}} if listed else {}
     return changed | ({("Deployment", name): deployment} if deployment else {})
+
+
+def _named_ports(old: Ports, new: Ports) -> list[Object]:
+    """Return the ports of both versions, each with a name of its own if there are several."""
+    # A gateway finds endpoints by the name of the Service's port. So the old port keeps its name, and a new one takes it only at the end.
+    taken = {port.get("name") for port in old.values()}
+    free = {key: port | {"name": f"next-{key[0]}"} if port.get("name") in taken else port for key, port in new.items()}
+    ports = (free | old).items()
+    return [port if port.get("name") or len(ports) == 1 else port | {"name": f"port-{key[0]}"} for key, port in ports]
 
 
 def _number(port: Object) -> tuple[int, str]:
@@ -212,7 +225,7 @@ def _target(port: Object) -> int | str:
     return found
 
 
-def _heir(service: str, old: Object, new: Mapping[tuple[int, str], Object], live: Objects, wanted: Objects) -> Object | None:
+def _heir(service: str, old: Object, new: Ports, live: Objects, wanted: Objects) -> Object | None:
     """Return the port that follows an old one: it has the same number, or the same name, or gets the requests of the same route."""
     routes = [key for key in wanted if key[0] == "HTTPRoute" and key in live and _backend(live[key]) == (service, old["port"])]
     routed = [new.get((port, "TCP")) for name, port in (_backend(wanted[key]) for key in routes) if name == service]

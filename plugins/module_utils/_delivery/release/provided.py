@@ -100,10 +100,15 @@ def _served(client: Client, namespace: str, only: Collection[str] = ()) -> set[s
             return None
         names.update((noted or "").split())
         for reference in references:
-            chain = _entry(client.get(_SECRET, reference.get("namespace") or namespace, reference["name"]), "tls.crt")
-            leaf = next((content for _, content in x509.pem_blocks(chain.encode()) if content), None)
-            names.update(name.removeprefix("dns:") for name in (x509.certificate(leaf).names if leaf else ()) if name.startswith("dns:"))
+            names |= _certified(client.get(_SECRET, reference.get("namespace") or namespace, reference["name"]))
     return names if gateways else None
+
+
+def _certified(secret: Object | None) -> set[str]:
+    """Return the host names in the certificate of a TLS Secret."""
+    leaf = next((content for _, content in x509.pem_blocks(_entry(secret, "tls.crt").encode()) if content), None)
+    names = x509.certificate(leaf).names if leaf else ()
+    return {name.removeprefix("dns:") for name in names if name.startswith("dns:")}
 
 
 def _covers(names: Container[str], host: str) -> bool:

@@ -43,6 +43,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.hist
 
 # Time until a changed route is in force. That of a load balancer is a guess: it was not measured on AWS.
 _GATEWAY_SECONDS, _BALANCER_SECONDS = 2.0, 20.0
+_WAITING = "{service}: {weight} % of its users get the new version, since {since}: {reason}"
 
 
 @dataclass(frozen=True)
@@ -78,9 +79,7 @@ def rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resul
 
 def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Result:
     params = plain(dict(params), "options")
-    request = release_request(params, check)
-    if params["word"] == "abort" and request.apply.manifests:
-        raise InvalidInput("a run can't release a version and abort it: to abort a rollout, run playbooks/rollout.yml with -e rollout=abort")
+    request = _request(params, check)
     kubeconfig = Path(params["kubeconfig"])
     if check and not kubeconfig.exists():
         return replace(_plain(releases.nothing(request)), sent=_sent((), request.apply.manifests))
@@ -100,20 +99,30 @@ def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resu
     world = _world(client, params, progress)
     released, numbers = _release(world, request, revisions, params) if wanted.manifests else (None, [r.number for r in begun])
     if not numbers:
-        now = history.current(revisions)
-        step = " or is still running, and may serve users: wait for it," if check else ", and may serve users:"  # a look takes no Lease
-        open_ends = [f"{each}{step} repeat it, or end it with playbooks/rollback.yml" for each in history.unfinished(revisions)]
-        return replace(_plain(released or releases.Result([], client.requests, 0.0, revision=now.number if now else 0, warnings=open_ends)), left=left)
+        return replace(_plain(released or _standing(client, revisions, check)), left=left)
     shared = [Shared(*place, number) for number in sorted(numbers, reverse=True)]
     ways = [Rollout(world, request.apply, each) for each in shared]
+    first = Outcome([released], warnings=released.warnings) if released else Outcome([])
     outcomes = [way.stand() for way in ways] if check else _go_on(client, ways, shared, params)
-    done = _result(
-        client,
-        [Outcome([released], warnings=released.warnings) if released else Outcome([]), *outcomes],
-        max(each.serving for each in shared),
-        decided=bool(params["word"]),
-    )
+    done = _result(client, [first, *outcomes], max(each.serving for each in shared), decided=bool(params["word"]))
     return replace(done, left=left)
+
+
+def _request(params: Mapping[str, Any], check: bool) -> releases.Request:
+    request = release_request(params, check)
+    if params["word"] == "abort" and request.apply.manifests:
+        raise InvalidInput("a run can't release a version and abort it: to abort a rollout, run playbooks/rollout.yml with -e rollout=abort")
+    return request
+
+
+def _standing(client: Client, revisions: Sequence[Revision], check: bool) -> releases.Result:
+    """Return the result of a run that has nothing to release or resume. It warns of unfinished releases."""
+    now = history.current(revisions)
+    # A look takes no Lease.
+    step = " or is still running, and may serve users: wait for it," if check else ", and may serve users:"
+    advice = f"{step} repeat it, or end it with playbooks/rollback.yml"
+    open_ends = [f"{each}{advice}" for each in history.unfinished(revisions)]
+    return releases.Result([], client.requests, 0.0, revision=now.number if now else 0, warnings=open_ends)
 
 
 def _preview(client: Client, request: releases.Request, revisions: Sequence[Revision], params: Mapping[str, Any], progress: Progress) -> Result:
@@ -250,31 +259,33 @@ def _plain(done: releases.Result) -> Result:
 
 
 def _result(client: Client, outcomes: Sequence[Outcome], revision: int, decided: bool) -> Result:
-    """Join the results of all steps. An object that several steps changed is listed once."""
-    outcome = Outcome(
-        [applied for each in outcomes for applied in each.applied],
-        min((each.next_time for each in outcomes if each.next_time), default=""),
-        [service for each in outcomes for service in each.services],
-        [test for each in outcomes for test in each.tests],
+    """Join the results of all steps."""
+    applied = [step for each in outcomes for step in each.applied]
+    services = [service for each in outcomes for service in each.services]
+    warnings = [*(applied[-1].warnings if applied else []), *(text for each in outcomes for text in each.warnings)]
+    return Result(
+        _objects(applied),
+        client.requests,
+        round(sum(step.seconds for step in applied), 2),
+        applied[-1].workloads if applied else [],
+        [entry for step in applied for entry in step.diff],
+        revision,
+        waits=bool(services),
+        next_time=min(filter(None, (each.next_time for each in outcomes)), default=""),
+        services=services,
+        lines=list(map(_WAITING.format_map, services)),
+        tests=[test for each in outcomes for test in each.tests],
+        decided=decided,
+        verdicts=[verdict for each in outcomes for verdict in each.verdicts],
+        warnings=list(dict.fromkeys(warnings)),
     )
+
+
+def _objects(steps: Sequence[engine.Result]) -> list[dict[str, str]]:
+    """List each object once, with its first change."""
     objects: dict[tuple[str, ...], dict[str, str]] = {}
-    for each in (entry for applied in outcome.applied for entry in applied.objects):
+    for each in (entry for step in steps for entry in step.objects):
         key = (each["kind"], each["namespace"], each["name"])
         if key not in objects or objects[key]["action"] == "unchanged":
             objects[key] = each
-    return Result(
-        list(objects.values()),
-        client.requests,
-        round(sum(applied.seconds for applied in outcome.applied), 2),
-        outcome.applied[-1].workloads if outcome.applied else [],
-        [entry for applied in outcome.applied for entry in applied.diff],
-        revision,
-        waits=bool(outcome.services),
-        next_time=outcome.next_time,
-        services=outcome.services,
-        lines=[f"{each['service']}: {each['weight']} % of its users get the new version, since {each['since']}: {each['reason']}" for each in outcome.services],
-        tests=outcome.tests,
-        decided=decided,
-        verdicts=[verdict for each in outcomes for verdict in each.verdicts],
-        warnings=list(dict.fromkeys([*(outcome.applied[-1].warnings if outcome.applied else []), *(text for each in outcomes for text in each.warnings)])),
-    )
+    return list(objects.values())

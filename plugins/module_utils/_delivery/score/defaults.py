@@ -59,20 +59,25 @@ def faults(settings: Mapping[str, Any]) -> Iterator[SettingFault]:
 
 def of_amounts(kind: str, amounts: Any) -> Iterator[SettingFault]:
     """Check ``requests``, ``limits`` or a ``quota``."""
-    known = _OF_QUOTAS if kind == "quota" else _OF_CONTAINERS
     for name, text in _texts(amounts).items():
         unit = next((each for each in ("cpu", "memory", "storage") if name.endswith(each)), "")
         wanted = "other" if (kind, unit) == ("quota", "storage") and values.number(text) == 0 else unit
-        if values.label_key(name) or not (name in known or re.search("/|hugepages-", name)):
-            yield (kind, name), Fault("is not a resource of Kubernetes", did_you_mean(name, known)), True
-        elif kind != "quota" and name.startswith("requests."):
-            yield (kind, name), Fault("is a name for quotas only", f"write {name.removeprefix('requests.')}"), True
-        elif fault := values.amount(wanted, text if kind == "quota" else quantity.kubernetes(text)):
+        amount = text if kind == "quota" else quantity.kubernetes(text)
+        if fault := _resource_name(kind, name) or values.amount(wanted, amount):
             yield (kind, name), fault, True
         elif not unit and (values.number(quantity.kubernetes(text)) or 0) % (step := values.number(name.partition("hugepages-")[2]) or 1):
             yield (kind, name), Fault(f"`{text}` is not a whole number of pieces", f"write a multiple of {step}"), True
         elif (kind, unit) != ("quota", "cpu") and (fault := values.missing_unit(unit, text)):
             yield (kind, name), fault, unit == "memory" and kind != "requests"
+
+
+def _resource_name(kind: str, name: str) -> Fault | None:
+    known = _OF_QUOTAS if kind == "quota" else _OF_CONTAINERS
+    if values.label_key(name) or not (name in known or re.search("/|hugepages-", name)):
+        return Fault("is not a resource of Kubernetes", did_you_mean(name, known))
+    if kind != "quota" and name.startswith("requests."):
+        return Fault("is a name for quotas only", f"write {name.removeprefix('requests.')}")
+    return None
 
 
 def _above_limit(requests: Any, limits: Any) -> Iterator[SettingFault]:

@@ -50,6 +50,11 @@ def _meaning(document: Document, path: KeyPath, word: str, read: Any) -> tuple[A
         return (read, not scalars.padded(word)) if other is None or isinstance(other, bool) else (other, True)
     if not isinstance(read, str):
         return read, not _LOSES_A_ZERO.fullmatch(word)
+    return _meaning_of_text(document, path, word, read, other)
+
+
+def _meaning_of_text(document: Document, path: KeyPath, word: str, read: str, other: Any) -> tuple[Any, bool]:
+    """Decide by its neighbours on a word that was read as a text. ``other``: what else it could mean."""
     if other is None and not scalars.padded(word):
         return read, True
     in_variants = path[0] == "flags" and path[2:3] == ("variants",)

@@ -219,11 +219,15 @@ def _results(path: KeyPath, rule: Any) -> Sequence[tuple[KeyPath, str]]:
     if not isinstance(rule, dict) or len(rule) != 1:
         return []
     [(name, operands)] = rule.items()
-    if name == "fractional":
-        return [found for index, share in _by_variant(operands) if isinstance(share, list) and share for found in _results((*path, name, index, 0), share[0])]
-    if name == "resolve" and isinstance(operands, list) and operands:  # a variant with the reason for it
-        return _results((*path, name, 0), operands[0])
-    if name == "if" and isinstance(operands, list):
-        ends = [index for index in range(len(operands)) if index % 2 or (index == len(operands) - 1 and index)]
-        return [found for index in ends for found in _results((*path, name, index), operands[index])]
-    return []
+    return [found for keys, end in _ends(name, operands) for found in _results((*path, name, *keys), end)]
+
+
+def _ends(operation: str, operands: Any) -> list[tuple[KeyPath, Any]]:
+    """Return the operands that can become the result of an operation, each with its place among them."""
+    if not isinstance(operands, list) or not operands:
+        return []
+    if operation == "fractional":
+        return [((index, 0), share[0]) for index, share in _by_variant(operands) if isinstance(share, list) and share]
+    if operation == "if":
+        return [((index,), each) for index, each in enumerate(operands) if index % 2 or 0 < index == len(operands) - 1]
+    return [((0,), operands[0])] if operation == "resolve" else []  # a variant with the reason for it

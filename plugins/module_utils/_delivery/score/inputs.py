@@ -187,10 +187,7 @@ def _service(item: Values, index: int, project: Path) -> Service:
     if not item.get("source"):
         raise InvalidInput(f"{where}: `source` is missing; set it to the folder that contains the service's {FILE_NAME}")
     amounts = _amounts(item.get("resources") or {}, where)
-    hosts = {key: str(value) for key, value in (item.get("hosts") or {}).items()}
-    for name in (*([item["host"]] if item.get("host") else []), *hosts.values()):
-        if fault := host(name):
-            raise InvalidInput(f"{where}: {name!r} is not a host name; {fault.hint}")
+    hosts = _hosts(item, where)
     renamed_from = str(item.get("renamed_from") or "")
     if renamed_from and (fault := label_name(renamed_from)):
         raise InvalidInput(f"{where}: renamed_from: {renamed_from!r} is not the name of a service; {fault.hint}")
@@ -212,6 +209,15 @@ def _service(item: Values, index: int, project: Path) -> Service:
         autoscaling=_autoscaling(item.get("autoscaling"), where),
         renamed_from=renamed_from,
     )
+
+
+def _hosts(item: Values, where: str) -> dict[str, str]:
+    """Check ``host`` and ``hosts``, and return the latter."""
+    hosts = {key: str(value) for key, value in (item.get("hosts") or {}).items()}
+    for name in (*([item["host"]] if item.get("host") else []), *hosts.values()):
+        if fault := host(name):
+            raise InvalidInput(f"{where}: {name!r} is not a host name; {fault.hint}")
+    return hosts
 
 
 def _amounts(given: Values, where: str) -> Values:

@@ -57,7 +57,7 @@ _METADATA = ("name", "annotations", "slipway")
 def check(document: Document, folder: Path) -> Iterator[Problem]:
     """Find all such problems, in no particular order. ``folder`` contains the ``source`` files."""
     yield from references.check(document)
-    for part in (_metadata, _annotations, _service, _resources, _routes, _scaling, _egress, _login, _processes, _migration, _secrets, _writable):
+    for part in (_metadata, _annotations, _service, _resources, _routes, _scaling, _build, _egress, _login, _processes, _migration, _secrets, _writable):
         yield from part(document)
     yield from _flags(document, folder)
     yield from _env_files(document, folder)
@@ -178,7 +178,10 @@ def _scaling(document: Document) -> Iterator[Problem]:
     if scaling and kept and scaling.high > 1:
         hint = f"remove `{scalers[0][-1]}`, or make the volume `class: shared` or `class: ephemeral`"
         yield document.at_key(scalers[0], f"only one pod can use the volume `{kept[0]}`", hint)
-    path = ours.get("build", {}).get("containerfile")
+
+
+def _build(document: Document) -> Iterator[Problem]:
+    path = document.data["metadata"].get("slipway", {}).get("build", {}).get("containerfile")
     if path is not None and not _inside(path):
         yield document.at_value(("metadata", "slipway", "build", "containerfile"), f"`{path}` is outside the folder of score.yaml", "write a path below it")
 

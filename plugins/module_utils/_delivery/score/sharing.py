@@ -50,15 +50,12 @@ def join(found: Sequence[Context], released: Released) -> list[Context]:
 
 def _hosts(users: Users, released: Released) -> Joined:
     """Give all one host name: that of the inventory, else the one that they share already, else one that is served, else the first."""
-    id_, domain = shared_id(users[0][1]), users[0][0].settings.domain
-    before = [(released or {}).get(context.name, {}) for context, _ in users]
-    served = {urlsplit(url).hostname for each in before for url in each.get("urls", ())}
-    earlier = [host for each in before if (host := each.get("shared_hosts", {}).get(id_, "")).partition(".")[2] == domain]
+    served, earlier = _released_hosts(users, released or {})
     own = [(context, resource.name, context.hosts[resource.name]) for context, resource in users]
     chosen = [host for context, name, host in own if context.service.host or name in context.service.hosts]
     common = next(iter((*chosen, *earlier, *(host for *_, host in own if host in served))), own[0][2])
     # The name must outlive the service that it comes from. A name of the inventory ends with its entry there.
-    record = {id_: common} if not chosen and (earlier or len(users) > 1) else {}
+    record = {shared_id(users[0][1]): common} if not chosen and (earlier or len(users) > 1) else {}
     changed: dict[str, Context] = {}
     taken: set[str] = set()
     apart = []
@@ -73,6 +70,15 @@ def _hosts(users: Users, released: Released) -> Joined:
         service = replace(latest.service, hosts={**latest.service.hosts, name: common})
         changed[context.name] = replace(latest, service=service, shared_hosts={**latest.shared_hosts, **record})
     return list(changed.values()), "; ".join(apart)
+
+
+def _released_hosts(users: Users, released: Mapping[str, Mapping[str, Any]]) -> tuple[set[str | None], list[str]]:
+    """Return the names at which the last release serves the users, and those that they share in this domain."""
+    id_, domain = shared_id(users[0][1]), users[0][0].settings.domain
+    before = [released.get(context.name, {}) for context, _ in users]
+    served = {urlsplit(url).hostname for each in before for url in each.get("urls", ())}
+    shared = (each.get("shared_hosts", {}).get(id_, "") for each in before)
+    return served, [host for host in shared if host.partition(".")[2] == domain]
 
 
 def _volumes(users: Users, released: Released) -> Joined:

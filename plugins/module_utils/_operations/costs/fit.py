@@ -38,16 +38,23 @@ def saving(priced: Priced, pods: Sequence[Pod], advised: Mapping[tuple[str, str,
     after = [replace(each, requests=advised.get(each.workload, each.requests)) if each.workload else each for each in before]
     least = min(len({each.labels.get(_ZONE) for each in nodes}), max(Counter(each.workload for each in before if each.workload).values()))
     now, then = (max(least, _needed(nodes, each)) for each in (before, after))
-    prices = [priced.monthly[each.name] for each in nodes[min(now, then) : max(now, then)]]
-    money = None if None in prices or max(now, then) > len(nodes) else float(sum(each or 0 for each in prices))
-    worth = "" if money is None else f", about ${money:,.2f} a month"
-    if then > now:
-        return Saving(now - then, money and -money, f"The advice needs {words.nodes(then - now, 'more ')}{worth}: services use more than they request.")
-    if then < now:
-        return Saving(now - then, money, f"The advice could save {words.nodes(now - then)}{worth}: the pods would fit on {then} instead of {now}.")
+    if now != then:
+        return _other_number([priced.monthly[each.name] for each in nodes], now, then)
     if cheaper := _smaller_nodes(priced.auto_region, before, after, least):
         return Saving(0, float(cheaper), f"The advice would save no node, but Auto Mode could choose smaller ones, for about ${cheaper:,.2f} a month less.")
     return Saving(0, 0.0, _no_node(len(nodes), now, least, before != after))
+
+
+def _other_number(monthly: Sequence[Decimal | None], now: int, then: int) -> Saving:
+    """Price the step from ``now`` to ``then`` nodes. ``monthly``: the price of each node, in the order of packing."""
+    prices = monthly[min(now, then) : max(now, then)]
+    money = None if None in prices or max(now, then) > len(monthly) else float(sum(each or 0 for each in prices))
+    worth = "" if money is None else f", about ${money:,.2f} a month"
+    if then > now:
+        text = f"The advice needs {words.nodes(then - now, 'more ')}{worth}: services use more than they request."
+        return Saving(now - then, money and -money, text)
+    text = f"The advice could save {words.nodes(now - then)}{worth}: the pods would fit on {then} instead of {now}."
+    return Saving(now - then, money, text)
 
 
 def _no_node(have: int, needed: int, least: int, advised: bool) -> str:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Any
@@ -23,6 +23,7 @@ _TYPE, _REGION = "node.kubernetes.io/instance-type", "topology.kubernetes.io/reg
 _SPOT = {("karpenter.sh/capacity-type", "spot"), ("eks.amazonaws.com/capacityType", "SPOT")}
 _AUTO = ("eks.amazonaws.com/compute-type", "auto")
 _MOST = 10**7
+_Price = tuple[Decimal | None, str]
 
 
 @dataclass(frozen=True)
@@ -79,24 +80,18 @@ def price(nodes: Sequence[Node], own: Given, embedded: bool) -> Priced:
     regions = {each.labels.get(_REGION, "") for each in nodes}
     region = regions.pop() if len(regions) == 1 else ""
     listed = known(region, "ebs-gp3")
-    sources = [f"{words.nodes(number)}{text}" for text, number in Counter(text for monthly, text in found.values() if monthly is not None).items()]
-    if assumed:
-        sources = [f"the embedded cluster costs nothing, so these are assumed: {each}" for each in sources]
-    kinds = {each.labels.get(_TYPE, "") for each in nodes}
-    if (unused := own.node_types.keys() - kinds) and kinds - own.node_types.keys():  # no warning: an autoscaler may bring such nodes later
-        sources.append(f"slipway_prices.node_types names {', '.join(sorted(unused))}, but no node has such a type")
     return Priced(
         nodes=tuple(nodes),
         monthly={name: monthly for name, (monthly, _) in found.items()},
         volume_gib=own.volume_gib if own.volume_gib is not None else listed.usd if listed else None,
         auto_region=region if all(_AUTO in each.labels.items() for each in nodes) else "",
         assumed=assumed,
-        sources=tuple(sources),
+        sources=tuple(_sources(nodes, found.values(), own, assumed)),
         gaps=tuple(_gaps([each for each in nodes if found[each.name][0] is None])),
     )
 
 
-def _node(node: Node, own: Given) -> tuple[Decimal | None, str]:
+def _node(node: Node, own: Given) -> _Price:
     """Return the dollars a month of a node, and where they come from."""
     kind, region = node.labels.get(_TYPE, ""), node.labels.get(_REGION, "")
     written = own.node_types.get(kind, own.node)
@@ -109,6 +104,15 @@ def _node(node: Node, own: Given) -> tuple[Decimal | None, str]:
     lines: tuple[Line, ...] = auto or (line(kind, 1, region, kind),)
     what = f"{kind} with Auto Mode and its volume" if auto else kind
     return total(lines), f" ({what}) at ${total(lines):,.2f} a month each, the list price of AWS in {region} on {listed.source.day}"
+
+
+def _sources(nodes: Sequence[Node], found: Iterable[_Price], own: Given, assumed: bool) -> Iterator[str]:
+    begin = "the embedded cluster costs nothing, so these are assumed: " if assumed else ""
+    for text, number in Counter(text for monthly, text in found if monthly is not None).items():
+        yield f"{begin}{words.nodes(number)}{text}"
+    kinds = {each.labels.get(_TYPE, "") for each in nodes}
+    if (unused := own.node_types.keys() - kinds) and kinds - own.node_types.keys():  # no warning: an autoscaler may bring such nodes later
+        yield f"slipway_prices.node_types names {', '.join(sorted(unused))}, but no node has such a type"
 
 
 def _gaps(nodes: Sequence[Node]) -> Iterator[str]:

@@ -169,6 +169,10 @@ def _about_data(workloads: Sequence[Workload], measured: Measured, contexts: Seq
     ):
         if names:
             yield f"{text}: {', '.join(names)}"
+    yield from _about_kills(workloads, measured)
+
+
+def _about_kills(workloads: Sequence[Workload], measured: Measured) -> Iterator[str]:
     for workload in workloads:
         for container in workload.containers:
             limit = advice.killed_at(container, measured.uses.get((workload.name, container.name)))

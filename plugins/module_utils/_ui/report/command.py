@@ -48,16 +48,21 @@ class Command:
         door = Started(self.folder, self.folder, tuple(map(str, self.options.get("inventory") or ()))).door()
         if not door or len(playbooks) != 1 or not playbooks[0].startswith(_OURS) or self.options.get("subset") or self.options.get("skip_tags"):
             return ""
-        try:
-            typed = [read_json(text, "-e") for text in self.options.get("extra_vars") or ()]
-            given = {name: str(each["__ansible_unsafe"]) for one in typed for name, each in one.items()}
-        except (ValueError, TypeError, KeyError, AttributeError):
+        if (given := self._variables()) is None:
             return ""
         given |= {flag.removeprefix("--"): "true" for flag in flags} | ({"tags": ",".join(tags)} if tags else {})
         if "check" not in given and playbooks[0] == f"{_OURS}promote":  # only a check saves its plan
             given.pop("save", None)
         words = spelled(playbooks[0].removeprefix(_OURS), given)
         return f"{door} {shlex.join(words)}" if words else ""
+
+    def _variables(self) -> dict[str, str] | None:
+        """Return the variables of ``-e``; None if ./slipway did not write them."""
+        try:
+            typed = [read_json(text, "-e") for text in self.options.get("extra_vars") or ()]
+            return {name: str(each["__ansible_unsafe"]) for one in typed for name, each in one.items()}
+        except (ValueError, TypeError, KeyError, AttributeError):
+            return None
 
     def _lists(self) -> Iterator[str]:
         for name, flag in _LISTS.items():

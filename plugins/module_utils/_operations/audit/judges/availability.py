@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -176,6 +176,10 @@ def _volumes(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     database = workload.lasting and program(workload.containers[0].get("image", "")) in _DATABASES
     if database and not claimed and not dig(workload.object, "spec").get("volumeClaimTemplates"):
         yield failed(workload, "runs a database without a claim, so its data ends with its pod", _ADD_A_CLAIM)
+    yield from _mounted_claims(scene, workload, claimed)
+
+
+def _mounted_claims(scene: AuditContext, workload: Workload, claimed: Sequence[str]) -> Iterator[Fact]:
     for name in claimed:
         claims = scene.once(
             f"claims in {workload.namespace}", lambda: {name_of(one): one for one in scene.cluster.of("PersistentVolumeClaim", workload.namespace)}

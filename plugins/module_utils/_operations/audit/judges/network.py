@@ -169,17 +169,23 @@ def service_mesh(scene: AuditContext) -> Iterator[Fact]:
     yield from facts
 
 
+def _proxy(spec: Object) -> str:
+    """Return the mesh whose proxy runs in a pod; "" if none does."""
+    names = (one["name"] for one in [*spec["containers"], *(spec.get("initContainers") or [])])
+    return next((_PROXIES[name] for name in names if name in _PROXIES), "")
+
+
+def _marks(one: Object) -> Object:
+    return dig(one, "metadata", "labels") | dig(one, "metadata", "annotations")
+
+
 def _meshed(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     if not workload.lasting or workload.kind == "DaemonSet" or scene.cluster.gaps(workload.namespace, ("ReplicaSet", "Pod")):
         return  # only the pods show a proxy that was injected
-    specs = [pod["spec"] for pod in workload.pods] or [workload.spec]
-    found = [
-        next((_PROXIES[one["name"]] for one in [*spec["containers"], *(spec.get("initContainers") or [])] if one["name"] in _PROXIES), "") for spec in specs
-    ]
+    found = [_proxy(spec) for spec in [pod["spec"] for pod in workload.pods] or [workload.spec]]
     mesh = found[0] if all(found) else ""
     if not mesh:
-        owners = (scene.cluster.namespace(workload.namespace), workload.template)
-        marks = {key: value for one in owners for part in ("labels", "annotations") for key, value in dig(one, "metadata", part).items()}
+        marks = _marks(scene.cluster.namespace(workload.namespace)) | _marks(workload.template)
         promised = "" if workload.pods else next((name for (key, value), name in _INJECTED.items() if marks.get(key) == value), "")
         ambient = marks.get(istio.LABEL) == istio.AMBIENT
         if ambient and not all(istio.captured(pod) for pod in workload.pods if dig(pod, "status").get("phase") == "Running"):
