@@ -52,14 +52,14 @@ class SyncState:
 
     @classmethod
     def read(cls, puller: Puller, folder: Path, recorded: Mapping[str, str], kubeconfig: Path) -> SyncState:
-        scene = cls(puller, folder, recorded, running.read({"kubeconfig": str(kubeconfig), "name": puller.target, "namespace": puller.target}))
+        state = cls(puller, folder, recorded, running.read({"kubeconfig": str(kubeconfig), "name": puller.target, "namespace": puller.target}))
         try:
-            scene.pulled = Pulled.read(Client(connect(kubeconfig)), puller) if puller.controller == "flux" and kubeconfig.exists() else None
+            state.pulled = Pulled.read(Client(connect(kubeconfig)), puller) if puller.controller == "flux" and kubeconfig.exists() else None
         except Denied as error:
-            scene.notes.append(f"only the images are compared, because the state of Flux is unknown: {error.message}")
-        scene.notes += [_EARLY] if scene.pulled and scene.pulled.is_early else []
-        scene.notes += [] if scene.clone else [f"the committed versions are unknown, because {folder} is not in a clone of the repository"]
-        return scene
+            state.notes.append(f"only the images are compared, because the state of Flux is unknown: {error.message}")
+        state.notes += [_EARLY] if state.pulled and state.pulled.is_early else []
+        state.notes += [] if state.clone else [f"the committed versions are unknown, because {folder} is not in a clone of the repository"]
+        return state
 
     @cached_property
     def clone(self) -> Clone | None:

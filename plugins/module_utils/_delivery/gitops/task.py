@@ -119,20 +119,20 @@ def tree_info(params: dict[str, Any], check_mode: bool, progress: Progress, star
     recorded, services, end = {name: each["image"] for name, each in params["recorded"].items()}, params["services"], clock.monotonic() + params["wait"]
     while True:
         try:
-            scene = arrival.SyncState.read(puller, place, recorded, Path(params["kubeconfig"]))
-            found = scene.arrivals(services)
+            state = arrival.SyncState.read(puller, place, recorded, Path(params["kubeconfig"]))
+            found = state.arrivals(services)
         except SlipwayError as error:
-            scene, found = None, [Arrival(name, "", "", Verdict.UNKNOWN, error.message) for name in services]
+            state, found = None, [Arrival(name, "", "", Verdict.UNKNOWN, error.message) for name in services]
         pending = [one for one in found if one.verdict is not Verdict.GOOD]
         if not pending or any(one.hopeless for one in pending) or clock.monotonic() >= end:
             break
         progress(Passing(f"waiting for {pending[0].service}: {pending[0].reason}"))
         clock.sleep(_POLL_SECONDS)
-    found += scene.charts() if scene else []
+    found += state.charts() if state else []
     for line in arrival.lines(found):
         progress(line)
     findings = attention(Finding(f"{puller.environment}/{one.service}", "runs what is committed", one.verdict, one.reason, clock.now(), {}) for one in found)
-    return Arrived(found, not pending, scene.intended(services) if scene else {}, findings, scene.notes if scene else [])
+    return Arrived(found, not pending, state.intended(services) if state else {}, findings, state.notes if state else [])
 
 
 def _for_controller(puller: Puller, manifests: Sequence[Object], params: Mapping[str, Any]) -> tuple[dict[str, str], list[str]]:

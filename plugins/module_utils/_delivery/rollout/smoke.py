@@ -51,8 +51,8 @@ def fault(cluster: Cluster, smoke: Smoke, pods: Sequence[Object], url: str, ca_f
 
 def answered(smoke: Smoke, url: str, ca_file: Path | None) -> tuple[int, ...]:
     """Return the numbers of the requests that the old version answers as the new one must."""
-    site = HttpEndpoint(url, ca_file)
-    return tuple(number for number, request in enumerate(smoke.requests) if _wrong(site, request, {}) is None)
+    endpoint = HttpEndpoint(url, ca_file)
+    return tuple(number for number, request in enumerate(smoke.requests) if _wrong(endpoint, request, {}) is None)
 
 
 def lockout(cluster: Cluster, smoke: Smoke, before: Sequence[int], url: str, ca_file: Path | None) -> Fault | None:
@@ -66,17 +66,17 @@ def _fault_of_requests(
     """Repeat the requests until all responses are right, or for this time: after wrong responses, and after none."""
     if not requests:  # an HttpEndpoint takes long to load its certificates
         return None
-    site, started = HttpEndpoint(url, ca_file), cluster.clock()
-    while wrong := next(filter(None, (_wrong(site, request, headers) for request in requests)), None):
+    endpoint, started = HttpEndpoint(url, ca_file), cluster.clock()
+    while wrong := next(filter(None, (_wrong(endpoint, request, headers) for request in requests)), None):
         if cluster.clock() - started >= patience[1 if wrong.late else 0]:
             return wrong
         cluster.sleep(1.0)
     return None
 
 
-def _wrong(site: HttpEndpoint, request: Request, headers: Mapping[str, str]) -> Fault | None:
+def _wrong(endpoint: HttpEndpoint, request: Request, headers: Mapping[str, str]) -> Fault | None:
     try:
-        status, body = site.get(request.path, headers)
+        status, body = endpoint.get(request.path, headers)
     except FAILURES as error:
         return Fault(f"{request.path} gave no response: {error}", blames=False, late=True)
     if status != request.status:

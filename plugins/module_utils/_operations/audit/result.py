@@ -44,17 +44,17 @@ class Result:
         return f"{self.holding} of {len(self.answers)} items hold: {', '.join(f'{count} {state}' for state, count in self.counts.items() if count)}"
 
 
-def of(answers: Sequence[Answer], scene: AuditContext, environment: str, warnings: Sequence[str]) -> Result:
+def of(answers: Sequence[Answer], context: AuditContext, environment: str, warnings: Sequence[str]) -> Result:
     return Result(
         environment=environment,
-        server=without_login(scene.cluster.client.host),
-        namespaces=list(scene.namespaces),
-        time=str(stamp(scene.now)),
-        probes=sorted(scene.probes),
-        requests=scene.cluster.client.requests,
+        server=without_login(context.cluster.client.host),
+        namespaces=list(context.namespaces),
+        time=str(stamp(context.now)),
+        probes=sorted(context.probes),
+        requests=context.cluster.client.requests,
         counts={str(state): sum(one.state is state for one in answers) for state in reversed(State)},
         holding=sum(one.state in HOLDS for one in answers),
-        answers=[_row(one, scene.now) for one in answers],
+        answers=[_row(one, context.now) for one in answers],
         warnings=list(warnings),
     )
 

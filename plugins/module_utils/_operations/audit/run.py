@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 
 
-def answers(scene: AuditContext, given: people.People) -> tuple[list[Answer], list[str]]:
+def answers(context: AuditContext, given: people.People) -> tuple[list[Answer], list[str]]:
     """Return the 40 answers, and warnings."""
     found: dict[str, Answer] = {}
     warnings = []
@@ -24,26 +24,26 @@ def answers(scene: AuditContext, given: people.People) -> tuple[list[Answer], li
         if item.same_as:
             found[item.key] = replace(found[item.same_as], item=replace(item, fix=found[item.same_as].item.fix))
             continue
-        scene.progress(Passing(f"item {item.number} of {len(ITEMS)}: {item.key}"))
-        stated = people.stated(given, item.key, scene.now) if item.attestable else None
-        found[item.key], more = people.waived(people.attested(judged(scene, item), stated), given.waivers, scene.now.date())
+        context.progress(Passing(f"item {item.number} of {len(ITEMS)}: {item.key}"))
+        stated = people.stated(given, item.key, context.now) if item.attestable else None
+        found[item.key], more = people.waived(people.attested(judged(context, item), stated), given.waivers, context.now.date())
         warnings += more
     return list(found.values()), warnings
 
 
-def judged(scene: AuditContext, item: Item) -> Answer:
-    facts = [list(_asked(table[item.key], scene)) for table in (JUDGES, records.JUDGES) if item.key in table]
+def judged(context: AuditContext, item: Item) -> Answer:
+    facts = [list(_asked(table[item.key], context)) for table in (JUDGES, records.JUDGES) if item.key in table]
     if item.key in OF_TOOLS and all(fact.fallback for each in facts for fact in each):
-        seen = list(_asked(OF_TOOLS[item.key], scene))
+        seen = list(_asked(OF_TOOLS[item.key], context))
         facts.append(seen if any(fact.state is not State.UNKNOWN for fact in seen) else [*map(fallback, seen)])
     if not any(facts) and item.attestable:
         facts = [[fallback(unknown("cluster", "reading the cluster can't tell this"))]]
-    return answer(item, facts, scene.now)
+    return answer(item, facts, context.now)
 
 
-def _asked(judge: Judge, scene: AuditContext) -> Iterator[Fact]:
+def _asked(judge: Judge, context: AuditContext) -> Iterator[Fact]:
     """The resources of other tools have no fixed form. A surprise there leaves a single item unknown, and the audit goes on."""
     try:
-        yield from guarded("cluster", lambda: judge(scene))
+        yield from guarded("cluster", lambda: judge(context))
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         yield unknown("cluster", f"an object has a form that this judge does not know ({type(error).__name__})", "report this to Slipway's maintainers")

@@ -46,9 +46,9 @@ def audit(params: dict[str, Any], check_mode: bool, progress: Progress) -> resul
     _ = cluster.groups  # a server that does not answer, or does not know the user, is an error
     namespaces, warnings = scope.namespaces(cluster, params["namespaces"], kubeconfig.namespace(path, params["context"]))
     cluster.wide = len(namespaces) > _FEW
-    scene = AuditContext(cluster, namespaces, now, params["environment"], frozenset(() if check_mode else probes), progress)
-    answers, more = run.answers(scene, given)
-    found = result.of(answers, scene, params["name"] or given.environment, [*warnings, *more])
+    context = AuditContext(cluster, namespaces, now, params["environment"], frozenset(() if check_mode else probes), progress)
+    answers, more = run.answers(context, given)
+    found = result.of(answers, context, params["name"] or given.environment, [*warnings, *more])
     for line in result.lines(found):
         progress(line)
     return replace(found, files=_write(found, None if check_mode else params["directory"], params["page"], progress))

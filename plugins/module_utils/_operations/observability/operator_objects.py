@@ -76,29 +76,29 @@ class Rendered:
     warnings: list[str]
 
 
-def render(scene: MonitoredEnvironment, own: OwnFiles, stack: Stack) -> Rendered:
+def render(monitored: MonitoredEnvironment, own: OwnFiles, stack: Stack) -> Rendered:
     """Create all objects. Raise ``InvalidInput`` if a team's file is too large for one."""
-    namespaces = sorted({*_annotated(scene), *(endpoint.namespace for endpoint in scene.endpoints), *scene.watched})
-    scene = replace(scene, hostnames=(), watched=())  # each monitor names its own namespaces
-    ours = {*stack.programs, *(endpoint.role for endpoint in scene.endpoints)}
-    targets = [target for target in scrape.targets(scene, alertmanager=False) if target.job in ours or target.stage == "deploy"]
+    namespaces = sorted({*_annotated(monitored), *(endpoint.namespace for endpoint in monitored.endpoints), *monitored.watched})
+    monitored = replace(monitored, hostnames=(), watched=())  # each monitor names its own namespaces
+    ours = {*stack.programs, *(endpoint.role for endpoint in monitored.endpoints)}
+    targets = [target for target in scrape.targets(monitored, alertmanager=False) if target.job in ours or target.stage == "deploy"]
 
     def scoped(expr: str) -> str:
-        return promql.scoped(expr, scene.environment, namespaces)
+        return promql.scoped(expr, monitored.environment, namespaces)
 
     return Rendered(
         objects=[
-            *(_object(scene, kind, name, stack.labels, spec=spec) for kind, name, spec in _monitors(scene, stack, namespaces)),
-            *(_object(scene, "PrometheusRule", name, stack.labels, spec=spec) for name, spec in _rule_files(scene, own, targets, scoped)),
-            *(_config_maps(scene, own, stack.grafana, scoped) if stack.grafana else ()),
+            *(_object(monitored, kind, name, stack.labels, spec=spec) for kind, name, spec in _monitors(monitored, stack, namespaces)),
+            *(_object(monitored, "PrometheusRule", name, stack.labels, spec=spec) for name, spec in _rule_files(monitored, own, targets, scoped)),
+            *(_config_maps(monitored, own, stack.grafana, scoped) if stack.grafana else ()),
         ],
         targets=[replace(target, query=scoped(target.query)) for target in targets],
         warnings=[*_left_out(own), *(own_dashboards.doubts(own.exports) if stack.grafana else own.unshown)],
     )
 
 
-def _object(scene: MonitoredEnvironment, kind: str, name: str, labels: Mapping[str, str], namespace: str = "", **content: Any) -> Config:
-    metadata = {"name": _name(scene.environment, name), "namespace": namespace or scene.monitoring, "labels": {**monitors.OURS, **labels}}
+def _object(monitored: MonitoredEnvironment, kind: str, name: str, labels: Mapping[str, str], namespace: str = "", **content: Any) -> Config:
+    metadata = {"name": _name(monitored.environment, name), "namespace": namespace or monitored.monitoring, "labels": {**monitors.OURS, **labels}}
     return {"apiVersion": monitors.API if kind in KINDS else "v1", "kind": kind, "metadata": metadata, **content}
 
 
@@ -111,27 +111,27 @@ def _name(*parts: str) -> str:
 # -- monitors
 
 
-def _annotated(scene: MonitoredEnvironment) -> list[str]:
+def _annotated(monitored: MonitoredEnvironment) -> list[str]:
     """Return the namespaces in which pods may ask for a scrape by annotation."""
-    return sorted({scene.namespace, scene.monitoring, f"{scene.monitoring}-agents"})
+    return sorted({monitored.namespace, monitored.monitoring, f"{monitored.monitoring}-agents"})
 
 
-def _monitors(scene: MonitoredEnvironment, stack: Stack, namespaces: list[str]) -> Iterator[tuple[str, str, Config]]:
+def _monitors(monitored: MonitoredEnvironment, stack: Stack, namespaces: list[str]) -> Iterator[tuple[str, str, Config]]:
     """Yield the kind, name and spec of a monitor for each job, except those for nodes."""
-    declared = iter(scene.endpoints)
-    for job in scrape.configuration(scene)["scrape_configs"]:
+    declared = iter(monitored.endpoints)
+    for job in scrape.configuration(monitored)["scrape_configs"]:
         name, role = job["job_name"], job["kubernetes_sd_configs"][0]["role"]
         if role == "endpointslice":
-            yield "ServiceMonitor", name, monitors.spec("ServiceMonitor", job, [next(declared).namespace], scene.environment)
+            yield "ServiceMonitor", name, monitors.spec("ServiceMonitor", job, [next(declared).namespace], monitored.environment)
         elif name == scrape.OBJECTS and name in stack.programs:
             # The team's kube-state-metrics has the series kube_*, and its queries would count them twice. The program sees the whole cluster.
             only = [
                 {"action": "keep", "source_labels": ["__name__"], "regex": "slipway_.+|node_textfile_mtime_seconds"},
                 {"action": "drop", "if": f'{{__name__=~"slipway_backup_.+",namespace!~"{"|".join(namespaces)}"}}'},
             ]
-            yield "PodMonitor", name, monitors.spec("PodMonitor", job | {"metric_relabel_configs": only}, [scene.monitoring], scene.environment)
+            yield "PodMonitor", name, monitors.spec("PodMonitor", job | {"metric_relabel_configs": only}, [monitored.monitoring], monitored.environment)
         elif role == "pod" and name != scrape.OBJECTS:
-            yield "PodMonitor", name, monitors.spec("PodMonitor", job, _annotated(scene), scene.environment)
+            yield "PodMonitor", name, monitors.spec("PodMonitor", job, _annotated(monitored), monitored.environment)
 
 
 # -- rules
@@ -141,20 +141,20 @@ def _is_ours(expr: str) -> bool:
     return not any(metric.startswith(_NOT_OURS) for metric in expression.metrics(expr))
 
 
-def _rule_files(scene: MonitoredEnvironment, own: OwnFiles, targets: list[Target], scoped: Callable[[str], str]) -> Iterator[tuple[str, Config]]:
+def _rule_files(monitored: MonitoredEnvironment, own: OwnFiles, targets: list[Target], scoped: Callable[[str], str]) -> Iterator[tuple[str, Config]]:
     borrowed = [Target(job, "", 0, 1, "provision", f"count({metric})") for job, metric in BORROWED.items()]
     # A metric that a team records with its own value for the label would otherwise count as that of another environment.
     whole = {rule["record"] for group in own.groups for _, rule in group.rules() if "record" in rule and "environment" in rule["labels"]}
-    for name, content in rules.files(scene, [*targets, *borrowed], own.rules, metricsql=False).items():
+    for name, content in rules.files(monitored, [*targets, *borrowed], own.rules, metricsql=False).items():
         groups = []
         for group in content["groups"]:
             if name in own.rules:
-                found = [rule | {"expr": promql.scoped_loosely(rule["expr"], scene.environment, whole)} for rule in group["rules"]]
+                found = [rule | {"expr": promql.scoped_loosely(rule["expr"], monitored.environment, whole)} for rule in group["rules"]]
             else:
                 found = [rule | {"expr": scoped(rule["expr"])} for rule in group["rules"] if rule.get("alert") != HEARTBEAT and _is_ours(rule["expr"])]
             if found:
                 keys = {theirs: group[ours] for ours, theirs in _GROUP_KEYS.items() if ours in group}
-                groups.append(keys | {"rules": [_rule(rule, group, scene.namespace) for rule in found]})
+                groups.append(keys | {"rules": [_rule(rule, group, monitored.namespace) for rule in found]})
         if (size := len(json.dumps(groups))) > _RULE_FILE:
             raise InvalidInput(f"{name} has {size // 1024} KiB of rules, and a PrometheusRule holds {_RULE_FILE // 1024} KiB: split it into several files")
         if groups:
@@ -185,22 +185,22 @@ def _left_out(own: OwnFiles) -> Iterator[str]:
 # -- dashboards
 
 
-def _config_maps(scene: MonitoredEnvironment, own: OwnFiles, grafana: Grafana, scoped: Callable[[str], str]) -> Iterator[Config]:
+def _config_maps(monitored: MonitoredEnvironment, own: OwnFiles, grafana: Grafana, scoped: Callable[[str], str]) -> Iterator[Config]:
     """Yield a ConfigMap for each dashboard. The sidecar writes the keys of all ConfigMaps into one folder."""
-    platform = boards.boards(scene.namespace, {endpoint.role for endpoint in scene.endpoints})
+    platform = boards.boards(monitored.namespace, {endpoint.role for endpoint in monitored.endpoints})
     shown = [
         *(dashboards.rewritten(board, lambda expr: scoped(expr) if _is_ours(expr) else "") for board in platform),
-        *(dashboards.rewritten(board, lambda expr: promql.scoped_loosely(expr, scene.environment)) for board in own.dashboards),
+        *(dashboards.rewritten(board, lambda expr: promql.scoped_loosely(expr, monitored.environment)) for board in own.dashboards),
     ]
     titles = Counter(board.title for board in shown)
-    files = {board.name: (_name(scene.environment, board.name), _model(scene, board, titles[board.title] > 1)) for board in shown}
+    files = {board.name: (_name(monitored.environment, board.name), _model(monitored, board, titles[board.title] > 1)) for board in shown}
     # A team's file has the same uid in each environment. With one key, Grafana gets it once; two would stop its updates of all dashboards.
     files |= {export.name: (_name(export.name), own_dashboards.fitted(export)) for export in own.exports}
     for name, (key, text) in files.items():
-        yield _object(scene, "ConfigMap", name, grafana.labels, grafana.namespace, data={f"{key}.json": text})
+        yield _object(monitored, "ConfigMap", name, grafana.labels, grafana.namespace, data={f"{key}.json": text})
 
 
-def _model(scene: MonitoredEnvironment, board: Dashboard, has_twin: bool) -> str:
+def _model(monitored: MonitoredEnvironment, board: Dashboard, has_twin: bool) -> str:
     """Return the JSON for Grafana, with a uid and a title that no other dashboard has."""
-    title = f"{board.title} ({scene.environment}, {board.name})" if has_twin else f"{board.title} ({scene.environment})"
-    return json.dumps(dashboards.grafana(replace(board, name=f"{scene.environment} {board.name}", title=title), scene.routed), indent=2)
+    title = f"{board.title} ({monitored.environment}, {board.name})" if has_twin else f"{board.title} ({monitored.environment})"
+    return json.dumps(dashboards.grafana(replace(board, name=f"{monitored.environment} {board.name}", title=title), monitored.routed), indent=2)

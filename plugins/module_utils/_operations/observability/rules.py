@@ -21,23 +21,23 @@ CERTIFICATES = ROOT / "docs" / "certificates.rules.yml"
 """The alerts on certificates. People who run a Prometheus of their own use this file, too."""
 
 
-def files(scene: MonitoredEnvironment, targets: Iterable[Target], own: Mapping[str, Config], metricsql: bool = True) -> dict[str, Config]:
+def files(monitored: MonitoredEnvironment, targets: Iterable[Target], own: Mapping[str, Config], metricsql: bool = True) -> dict[str, Config]:
     """Return the rules of the platform and those of the teams (``own``), by file name. All get the label ``environment``.
 
     Services that are not deployed yet have no targets, so only those of the platform must exist. ``metricsql``: whether VictoriaMetrics evaluates them.
     """
-    groups = [group for service in scene.services if (group := objectives.group(service, metricsql))]
+    groups = [group for service in monitored.services if (group := objectives.group(service, metricsql))]
     found = {
         "platform.rules.yml": {"groups": alerts.groups(target for target in targets if target.stage == "provision")},
         CERTIFICATES.name: _certificates(),
         **({"objectives.rules.yml": {"groups": groups}} if groups else {}),
-        **({"backups.rules.yml": {"groups": [backups.group(scene.backups)]}} if scene.backups else {}),
+        **({"backups.rules.yml": {"groups": [backups.group(monitored.backups)]}} if monitored.backups else {}),
         **own,
     }
-    if scene.sleeps:
-        found = {name: {"groups": [asleep.muted(group, scene.namespace) for group in content["groups"]]} for name, content in found.items()}
+    if monitored.sleeps:
+        found = {name: {"groups": [asleep.muted(group, monitored.namespace) for group in content["groups"]]} for name, content in found.items()}
     taken: set[str] = set()
-    return {name: {"groups": [_labelled(_apart(group, name, taken), scene.environment) for group in content["groups"]]} for name, content in found.items()}
+    return {name: {"groups": [_labelled(_apart(group, name, taken), monitored.environment) for group in content["groups"]]} for name, content in found.items()}
 
 
 def is_read(metric: str) -> bool:

@@ -85,38 +85,38 @@ class Target:
     query: str
 
 
-def configuration(scene: MonitoredEnvironment, monitored: Iterable[Config] = ()) -> Config:
-    """Create the file for ``-promscrape.config``. ``monitored``: further jobs, from the objects of the Prometheus operator."""
-    observed = [service for service in scene.services if service.port]
+def configuration(monitored: MonitoredEnvironment, of_monitors: Iterable[Config] = ()) -> Config:
+    """Create the file for ``-promscrape.config``. ``of_monitors``: further jobs, from the objects of the Prometheus operator."""
+    observed = [service for service in monitored.services if service.port]
     jobs = [
-        *([_services(scene, observed)] if observed else []),
-        *(_declared(scene, endpoint, number) for endpoint, number in _numbered(scene.endpoints)),
-        _objects(scene),
-        _annotated(scene, observed),
-        *([_probes(scene)] if scene.hostnames else []),
-        *(_node(scene, name, path, kept) for name, (path, kept) in _NODE_METRICS.items()),
-        *monitored,
+        *([_services(monitored, observed)] if observed else []),
+        *(_declared(monitored, endpoint, number) for endpoint, number in _numbered(monitored.endpoints)),
+        _objects(monitored),
+        _annotated(monitored, observed),
+        *([_probes(monitored)] if monitored.hostnames else []),
+        *(_node(monitored, name, path, kept) for name, (path, kept) in _NODE_METRICS.items()),
+        *of_monitors,
     ]
     return {
-        "global": {"scrape_interval": INTERVAL, "label_limit": LABEL_LIMIT, "external_labels": {"environment": scene.environment}},
-        "scrape_configs": [_confined(job, scene.watched) for job in jobs] if scene.watched else jobs,
+        "global": {"scrape_interval": INTERVAL, "label_limit": LABEL_LIMIT, "external_labels": {"environment": monitored.environment}},
+        "scrape_configs": [_confined(job, monitored.watched) for job in jobs] if monitored.watched else jobs,
     }
 
 
-def targets(scene: MonitoredEnvironment, alertmanager: bool) -> list[Target]:
+def targets(monitored: MonitoredEnvironment, alertmanager: bool) -> list[Target]:
     """Return the targets that ``configuration`` finds if everything runs. Pods that ask for it by annotation are not known here."""
-    found = [_target(service.name, scene.namespace, service.port, service.replicas, "deploy") for service in scene.services if service.port]
-    found += [_target(endpoint.role, endpoint.namespace, endpoint.port) for endpoint in scene.endpoints]
-    found += [_target(name, scene.monitoring) for name in (*PARTS, *([ALERTMANAGER] if alertmanager else []))]
-    found.append(replace(_target(OBJECTS, ""), namespace=scene.monitoring))  # its metrics have the labels of what they describe
-    found += [_target(name, f"{scene.monitoring}-agents") for name in AGENTS]
-    found += [_target(PROBES, "", least=len(scene.hostnames))] if scene.hostnames else []
+    found = [_target(service.name, monitored.namespace, service.port, service.replicas, "deploy") for service in monitored.services if service.port]
+    found += [_target(endpoint.role, endpoint.namespace, endpoint.port) for endpoint in monitored.endpoints]
+    found += [_target(name, monitored.monitoring) for name in (*PARTS, *([ALERTMANAGER] if alertmanager else []))]
+    found.append(replace(_target(OBJECTS, ""), namespace=monitored.monitoring))  # its metrics have the labels of what they describe
+    found += [_target(name, f"{monitored.monitoring}-agents") for name in AGENTS]
+    found += [_target(PROBES, "", least=len(monitored.hostnames))] if monitored.hostnames else []
     return [*found, *(_target(name, "") for name in _NODE_METRICS)]
 
 
-def counts_requests(scene: MonitoredEnvironment) -> bool:
+def counts_requests(monitored: MonitoredEnvironment) -> bool:
     """Whether a gateway in the cluster has metrics of the requests. A load balancer of AWS has none there."""
-    return any(endpoint.role == GATEWAY for endpoint in scene.endpoints)
+    return any(endpoint.role == GATEWAY for endpoint in monitored.endpoints)
 
 
 def _target(job: str, namespace: str, port: int = 0, least: int = 1, stage: str = "provision") -> Target:
@@ -136,13 +136,13 @@ def _numbered(endpoints: Iterable[Endpoint]) -> Iterable[tuple[Endpoint, int]]:
 # -- jobs
 
 
-def _services(scene: MonitoredEnvironment, observed: Sequence[Service]) -> Config:
+def _services(monitored: MonitoredEnvironment, observed: Sequence[Service]) -> Config:
     """Scrape the port ``metrics`` of each service. The hash of a pod's template identifies its release."""
-    wanted = "|".join(f"{scene.namespace};{service.name};{service.port}" for service in observed)
+    wanted = "|".join(f"{monitored.namespace};{service.name};{service.port}" for service in observed)
     return _job(
         "services",
         "pod",
-        scene.sample_limit,
+        monitored.sample_limit,
         [
             _own_name(),
             _select("keep", [f"{_META}_namespace", f"{_APP}_name", f"{_META}_pod_container_port_number"], wanted),
@@ -157,7 +157,7 @@ def _services(scene: MonitoredEnvironment, observed: Sequence[Service]) -> Confi
     )
 
 
-def _declared(scene: MonitoredEnvironment, endpoint: Endpoint, number: int) -> Config:
+def _declared(monitored: MonitoredEnvironment, endpoint: Endpoint, number: int) -> Config:
     """Scrape the pods behind a Service. The port need not be one of the Service: discovery returns all ports of these pods."""
     name = endpoint.role if number == 1 else f"{endpoint.role}-{number}"
     relabel = [
@@ -166,33 +166,36 @@ def _declared(scene: MonitoredEnvironment, endpoint: Endpoint, number: int) -> C
         _set("job", endpoint.role),
     ]
     # `if` is VictoriaMetrics' own: https://docs.victoriametrics.com/victoriametrics/relabeling/
-    kept = [{"action": "drop", "if": f'{{__name__=~"{_INTERNALS}",__name__!~"{_EXCEPT}"}}'}, *(_gateway_services(scene) if endpoint.role == GATEWAY else [])]
+    kept = [
+        {"action": "drop", "if": f'{{__name__=~"{_INTERNALS}",__name__!~"{_EXCEPT}"}}'},
+        *(_gateway_services(monitored) if endpoint.role == GATEWAY else []),
+    ]
     more: Config = {"scrape_interval": f"{GATEWAY_SECONDS}s"} if endpoint.role == GATEWAY else {}
     return _job(name, "endpointslice", _PLATFORM_LIMIT, relabel, metrics_path=endpoint.path, scheme=endpoint.scheme, metric_relabel_configs=kept, **more)
 
 
-def _gateway_services(scene: MonitoredEnvironment) -> list[Config]:
+def _gateway_services(monitored: MonitoredEnvironment) -> list[Config]:
     """Replace Traefik's names by those of our services. The original stays in ``backend``, since a service may have several routes.
 
     Traefik names routers and their services ``httproute-<namespace>-<route>-gw-<gateway>...``. Before 3.7.6, it names services
     ``<namespace>-<service>-http-<port>``.
     """
-    namespace = scene.namespace
-    taken = {service.name for service in scene.services}
+    namespace = monitored.namespace
+    taken = {service.name for service in monitored.services}
     named = []
-    for service in (each for each in scene.services if each.routes):
+    for service in (each for each in monitored.services if each.routes):
         # Flagger's route has the name of the service.
-        routes = "|".join([*service.routes, *(() if any(service.name in each.routes for each in scene.services) else (service.name,))])
+        routes = "|".join([*service.routes, *(() if any(service.name in each.routes for each in monitored.services) else (service.name,))])
         ends = "|".join(["-next", *(end for end in (PRIMARY, "-canary") if service.name + end not in taken)])
         names = f"httproute-{namespace}-(?:{routes})-gw-.+|{namespace}-{service.name}(?:{ends})?-http-[0-9]+@.+"
         named.append({**_copy("service", "service", names), "replacement": service.name})
     return [_copy("service", "backend"), *named] if named else []
 
 
-def _objects(scene: MonitoredEnvironment) -> Config:
+def _objects(monitored: MonitoredEnvironment) -> Config:
     """Scrape the states of Kubernetes objects. Their labels name the described pod, so those of the reporting pod are left out."""
     relabel = [
-        _select("keep", [f"{_META}_namespace", f"{_APP}_name", f"{_ANNOTATION}_scrape"], f"{scene.monitoring};{OBJECTS};true"),
+        _select("keep", [f"{_META}_namespace", f"{_APP}_name", f"{_ANNOTATION}_scrape"], f"{monitored.monitoring};{OBJECTS};true"),
         *_by_annotation(),
         _set("instance", OBJECTS),
     ]
@@ -201,13 +204,13 @@ def _objects(scene: MonitoredEnvironment) -> Config:
     return _job(OBJECTS, "pod", _PLATFORM_LIMIT, relabel, honor_labels=True, metric_relabel_configs=kept)
 
 
-def _annotated(scene: MonitoredEnvironment, observed: Sequence[Service]) -> Config:
+def _annotated(monitored: MonitoredEnvironment, observed: Sequence[Service]) -> Config:
     """Scrape all pods with the annotation ``prometheus.io/scrape``, unless another job already does."""
-    others = "|".join([f"{scene.monitoring};{OBJECTS}", *(f"{scene.namespace};{service.name}" for service in observed)])
+    others = "|".join([f"{monitored.monitoring};{OBJECTS}", *(f"{monitored.namespace};{service.name}" for service in observed)])
     return _job(
         "pods",
         "pod",
-        scene.sample_limit,
+        monitored.sample_limit,
         [
             _select("keep", [f"{_ANNOTATION}_scrape"], "true"),
             _own_name(),
@@ -216,34 +219,34 @@ def _annotated(scene: MonitoredEnvironment, observed: Sequence[Service]) -> Conf
             *_pod_labels(),
             _copy(f"{_APP}_name", "job"),
         ],
-        metric_relabel_configs=[{"action": "drop", "if": f'{{namespace=~"{scene.monitoring}(-agents)?",__name__!~"{_OWN_METRICS}"}}'}],
+        metric_relabel_configs=[{"action": "drop", "if": f'{{namespace=~"{monitored.monitoring}(-agents)?",__name__!~"{_OWN_METRICS}"}}'}],
     )
 
 
-def _probes(scene: MonitoredEnvironment) -> Config:
+def _probes(monitored: MonitoredEnvironment) -> Config:
     """Let blackbox_exporter send a request to each public host name. Pods can't resolve all of them, so the request goes to the gateway's Service."""
     return {
         "job_name": PROBES,
         "metrics_path": "/probe",
-        "params": {"module": ["page"], "target": [f"https://{scene.gateway}/"]},
-        "static_configs": [{"targets": list(scene.hostnames)}],
+        "params": {"module": ["page"], "target": [f"https://{monitored.gateway}/"]},
+        "static_configs": [{"targets": list(monitored.hostnames)}],
         **limits(_PROBE_SAMPLES),
         "relabel_configs": [
             _copy("__address__", "__param_hostname"),
             _copy("__address__", "instance"),
-            _set("__address__", f"{PROBES}.{scene.monitoring}.svc:{_PROBES_PORT}"),
+            _set("__address__", f"{PROBES}.{monitored.monitoring}.svc:{_PROBES_PORT}"),
         ],
         "metric_relabel_configs": [_select("keep", ["__name__"], "probe_(success|duration_seconds|http_status_code|ssl_earliest_cert_expiry)")],
     }
 
 
-def _node(scene: MonitoredEnvironment, name: str, path: str, kept: str) -> Config:
+def _node(monitored: MonitoredEnvironment, name: str, path: str, kept: str) -> Config:
     """Scrape a kubelet directly. This needs only the permission ``nodes/metrics``; the API server's proxy would need one that also runs commands in pods.
 
     A kubelet has a certificate that no authority signed, unless the cluster was set up otherwise.
     """
     account = "/var/run/secrets/kubernetes.io/serviceaccount"
-    trust = {"ca_file": f"{account}/ca.crt"} if scene.verify_kubelets else {"insecure_skip_verify": True}
+    trust = {"ca_file": f"{account}/ca.crt"} if monitored.verify_kubelets else {"insecure_skip_verify": True}
     more: Config = {"scheme": "https", "metrics_path": path, "tls_config": trust, "bearer_token_file": f"{account}/token"}
     more["metric_relabel_configs"] = [_select("keep", ["__name__"], kept), {"action": "drop", "if": f'{{__name__=~"container_fs_.+",device=~"{_NO_DISKS}"}}'}]
     return _job(name, "node", _PLATFORM_LIMIT, [_copy(f"{_META}_node_name", "node")], scrape_interval=_NODE_INTERVAL, **more)

@@ -30,27 +30,27 @@ _ICONS = ("good", "bad", "plan", "warn", "unknown", "asleep")
 _SOURCES = {"objects": scrape.OBJECTS, "gateway": GATEWAY, "logs": "logs"}
 
 
-def files(scene: MonitoredEnvironment) -> dict[str, str]:
+def files(monitored: MonitoredEnvironment) -> dict[str, str]:
     """Return the texts of the files by name."""
-    return {"start.json": json.dumps(plan(scene), separators=(",", ":")), "page.css": (TEMPLATES / "page.css").read_text(), "icons.svg": _icons()}
+    return {"start.json": json.dumps(plan(monitored), separators=(",", ":")), "page.css": (TEMPLATES / "page.css").read_text(), "icons.svg": _icons()}
 
 
-def plan(scene: MonitoredEnvironment) -> dict[str, Any]:
+def plan(monitored: MonitoredEnvironment) -> dict[str, Any]:
     """Return what to ask and what to expect. The size of a query does not grow with the number of services."""
-    budgets = {budget.name: budget.query for service in scene.services for budget in objectives.budgets(service)}
+    budgets = {budget.name: budget.query for service in monitored.services for budget in objectives.budgets(service)}
     return {
-        "environment": scene.environment,
-        "namespace": scene.namespace,
-        "services": {service.name: _expected(service) for service in scene.services},
-        "counted": scrape.counts_requests(scene),
-        "figures": _together(_figures(scene)),
+        "environment": monitored.environment,
+        "namespace": monitored.namespace,
+        "services": {service.name: _expected(service) for service in monitored.services},
+        "counted": scrape.counts_requests(monitored),
+        "figures": _together(_figures(monitored)),
         "budgets": _together(budgets),
         "fresh": FRESH,
         "least": objectives.LEAST / queries.WINDOW_SECONDS,
         "heartbeat": alerts.HEARTBEAT,
         "paging": [alert.PAGE, alert.CRITICAL],
-        "dashboard": dashboards.vmui(boards.services(scene.namespace), dashboards.SERVICE),
-        "logs": f'kubernetes.pod_namespace:="{scene.namespace}" "kubernetes.pod_labels.app.kubernetes.io/instance":="{dashboards.SERVICE}"',
+        "dashboard": dashboards.vmui(boards.services(monitored.namespace), dashboards.SERVICE),
+        "logs": f'kubernetes.pod_namespace:="{monitored.namespace}" "kubernetes.pod_labels.app.kubernetes.io/instance":="{dashboards.SERVICE}"',
         "runbooks": {f"{alert.RUNBOOKS}/{path.name}": path.read_text() for path in sorted(_RUNBOOKS.glob("*.md"))},
     }
 
@@ -67,8 +67,8 @@ def _expected(service: Service) -> dict[str, Any]:
     }
 
 
-def _figures(scene: MonitoredEnvironment) -> dict[str, str]:
-    here, every = f'namespace="{scene.namespace}"', 'service!=""'
+def _figures(monitored: MonitoredEnvironment) -> dict[str, str]:
+    here, every = f'namespace="{monitored.namespace}"', 'service!=""'
     ours = f'{here},label_app_kubernetes_io_managed_by="slipway",label_app_kubernetes_io_component=~"service|next|process|cron"'
     name = "label_app_kubernetes_io_name"
     copies = f'timestamp(kube_deployment_labels{{{here},{name}=~".+{PRIMARY}",label_app_kubernetes_io_managed_by=""}})'
@@ -79,8 +79,8 @@ def _figures(scene: MonitoredEnvironment) -> dict[str, str]:
         **{name: f'max(up{{job="{job}"}})' for name, job in _SOURCES.items()},
         # vmalert keeps showing its last alerts when it can't ask the store.
         "evaluated": f'max(last_over_time(ALERTS{{alertname="{alerts.HEARTBEAT}"}}[5m]))',
-        "asleep": asleep.series(scene.namespace),
-        "muted": asleep.muting(scene.namespace),
+        "asleep": asleep.series(monitored.namespace),
+        "muted": asleep.muting(monitored.namespace),
         # After a restart of the store, the series with the version before does not end at once.
         "deployments": f"topk by (deployment) (1, timestamp(kube_deployment_labels{{{ours}}}) or {of_flagger})",
         **{name: f"max by (deployment) (kube_deployment_{metric}{{{here}}})" for name, metric in counts.items()},

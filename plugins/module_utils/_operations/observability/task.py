@@ -60,23 +60,24 @@ class Result:
 
 
 def observability_config(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    scene = inputs.scene(params)
-    targets = scrape.targets(scene, alertmanager=bool(params["receivers"]))
-    own = own_files.load(scene.services)
+    monitored = inputs.scene(params)
+    targets = scrape.targets(monitored, alertmanager=bool(params["receivers"]))
+    own = own_files.load(monitored.services)
     client = _client(params)
-    monitored, ignored = monitors.jobs(_monitors(client, scene.watched) if client and not params["stack"] else [], scrape.limits(scene.sample_limit))
-    shown = [*boards.boards(scene.namespace, {endpoint.role for endpoint in scene.endpoints}), *own.dashboards]
-    files = rules.files(scene, targets, own.rules)
+    of_monitors, ignored = monitors.jobs(_monitors(client, monitored.watched) if client and not params["stack"] else [], scrape.limits(monitored.sample_limit))
+    shown = [*boards.boards(monitored.namespace, {endpoint.role for endpoint in monitored.endpoints}), *own.dashboards]
+    files = rules.files(monitored, targets, own.rules)
     alerts = [(rule["alert"], rule["labels"].get("severity", "")) for group in own.groups for _, rule in group.rules() if "alert" in rule]
-    untaken = receivers.untaken(params["receivers"], alerts, watched=scene.environment in ("local", "local-stage", "local-prod"))
-    doubts = [*own.warnings, *_of_objectives(scene)]
+    untaken = receivers.untaken(params["receivers"], alerts, watched=monitored.environment in ("local", "local-stage", "local-prod"))
+    doubts = [*own.warnings, *_of_objectives(monitored)]
     result = Result(
-        scrape=scrape.configuration(scene, monitored),
+        scrape=scrape.configuration(monitored, of_monitors),
         rules=files,
         rule_files=vmalert.texts(files),
-        dashboards={f"{board.name}.json": dashboards.vmui(board, scene.routed) for board in shown},
-        grafana={f"{board.name}.json": dashboards.grafana(board, scene.routed) for board in shown} | {f"{each.name}.json": each.model for each in own.exports},
-        start_page=start_page.files(scene),
+        dashboards={f"{board.name}.json": dashboards.vmui(board, monitored.routed) for board in shown},
+        grafana={f"{board.name}.json": dashboards.grafana(board, monitored.routed) for board in shown}
+        | {f"{each.name}.json": each.model for each in own.exports},
+        start_page=start_page.files(monitored),
         alertmanager=receivers.configuration(params["receivers"]),
         secrets=receivers.secrets(params["receivers"]),
         targets=targets,
@@ -85,7 +86,7 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
     )
     if params["stack"] is None:
         return result
-    theirs = operator_objects.render(scene, own, _stack(params["stack"]))
+    theirs = operator_objects.render(monitored, own, _stack(params["stack"]))
     return replace(result, objects=theirs.objects, targets=theirs.targets, warnings=[*doubts, *theirs.warnings])
 
 
@@ -104,11 +105,11 @@ def observability_stack_info(params: dict[str, Any], check_mode: bool, progress:
     return stack
 
 
-def _of_objectives(scene: inputs.MonitoredEnvironment) -> list[str]:
+def _of_objectives(monitored: inputs.MonitoredEnvironment) -> list[str]:
     """Return warnings about objectives that have no alerts."""
-    found = [warning for service in scene.services for warning in objectives.warnings(service)]
-    names = [service.name for service in scene.services if service.objectives and service.routes]
-    if names and not scrape.counts_requests(scene):
+    found = [warning for service in monitored.services for warning in objectives.warnings(service)]
+    names = [service.name for service in monitored.services if service.objectives and service.routes]
+    if names and not scrape.counts_requests(monitored):
         found.append(
             f"the objectives of {', '.join(names)} have no alerts, and their dashboards show no requests: no gateway in the cluster counts them for Slipway. "
             "Behind a load balancer of AWS, observability_provider: aws has alarms for them; behind your own gateway, write rules on the service's metrics"

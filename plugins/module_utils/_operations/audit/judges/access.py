@@ -37,7 +37,7 @@ _PROGRAMS = (".py", ".js", ".mjs", ".ts", ".rb", ".go", ".java", ".lua", ".php")
 _USE_A_SECRET = "move the value into a Secret, refer to it with secretKeyRef, and replace it, since others could read it"
 
 
-def rbac(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def rbac(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     namespace, account = workload.namespace, workload.spec.get("serviceAccountName") or "default"
     faults = []
     # A job without a token can't use the account. A service needs its own all the same, since meshes and clouds know it by that.
@@ -45,28 +45,28 @@ def rbac(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
         fix = f"kubectl create serviceaccount -n {namespace} {workload.name}; then set serviceAccountName: {workload.name}"
         faults.append(failed(workload, "uses the ServiceAccount default, which all pods of its namespace share", fix))
     for kind, where in (("RoleBinding", namespace), ("RoleBinding", ""), ("ClusterRoleBinding", "")):
-        faults += guarded(workload, partial(_rights, scene, kind, where, namespace, account))
+        faults += guarded(workload, partial(_rights, context, kind, where, namespace, account))
     yield from faults or [configured(workload, f"uses the ServiceAccount {account}, which has no right that leads to further ones")]
 
 
-def _rights(scene: AuditContext, kind: str, where: str, namespace: str, account: str) -> Iterator[Fact]:
+def _rights(context: AuditContext, kind: str, where: str, namespace: str, account: str) -> Iterator[Fact]:
     """``where``: the namespace of the bindings; empty for all."""
-    cluster = scene.cluster
-    index = scene.once(f"{kind} in {where}", lambda: _by_subject(cluster.of(kind, where) if where else cluster.everywhere(kind)))
+    cluster = context.cluster
+    index = context.once(f"{kind} in {where}", lambda: _by_subject(cluster.of(kind, where) if where else cluster.everywhere(kind)))
     names = (f"system:serviceaccount:{namespace}:{account}", f"system:serviceaccounts:{namespace}", "system:serviceaccounts", "system:authenticated")
     for binding in (one for name in names for one in index.get(name, ())):
         role, home = binding["roleRef"], binding["metadata"].get("namespace", "")
-        if risks := _risks(_rules(scene, role, home)):
+        if risks := _risks(_rules(context, role, home)):
             text = f"may {', '.join(risks)} in {f'the namespace {home}' if home else 'the whole cluster'}, by {named(binding)} to {role['kind']} {role['name']}"
             yield failed(f"ServiceAccount {namespace}/{account}", text, f"replace {named(binding)} by a Role with only the verbs and resourceNames in use")
 
 
-def _rules(scene: AuditContext, role: Object, namespace: str) -> list[Object]:
+def _rules(context: AuditContext, role: Object, namespace: str) -> list[Object]:
     def read() -> dict[str, Object]:
-        return {name_of(one): one for one in (scene.cluster.of("Role", namespace) if role["kind"] == "Role" else scene.cluster.everywhere("ClusterRole"))}
+        return {name_of(one): one for one in (context.cluster.of("Role", namespace) if role["kind"] == "Role" else context.cluster.everywhere("ClusterRole"))}
 
     try:
-        return list(scene.once(f"{role['kind']} for {namespace}", read).get(role["name"], {}).get("rules") or [])
+        return list(context.once(f"{role['kind']} for {namespace}", read).get(role["name"], {}).get("rules") or [])
     except Unread:
         if role["kind"] == "ClusterRole" and role["name"] == "cluster-admin":  # it is the same in every cluster
             return [{"apiGroups": ["*"], "resources": ["*"], "verbs": ["*"]}]
@@ -90,12 +90,12 @@ def _risks(rules: Sequence[Object]) -> list[str]:
     return found[:1] if _RISKS[0][0] in found else found
 
 
-def secrets_outside(scene: AuditContext) -> Iterator[Fact]:
-    yield from each_workload(scene, _in_workload)
-    yield from each_namespace(scene, _in_config_maps)
+def secrets_outside(context: AuditContext) -> Iterator[Fact]:
+    yield from each_workload(context, _in_workload)
+    yield from each_namespace(context, _in_config_maps)
 
 
-def _in_workload(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def _in_workload(_context: AuditContext, workload: Workload) -> Iterator[Fact]:
     faults = []
     for one in workload.containers:
         texts = [(f"the variable {each['name']}", each["name"], each.get("value") or "") for each in one.get("env") or []]
@@ -105,8 +105,8 @@ def _in_workload(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     yield from [failed(workload, text, _USE_A_SECRET) for text in faults] or [configured(workload, "no variable or argument looks like a credential")]
 
 
-def _in_config_maps(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    for one in scene.cluster.of("ConfigMap", namespace):
+def _in_config_maps(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    for one in context.cluster.of("ConfigMap", namespace):
         for key, text in dig(one, "data").items():
             if kind := _credential(key, text):
                 yield failed(named(one), f"the key {key} has {kind}", _USE_A_SECRET)

@@ -29,23 +29,23 @@ _DATABASES = {"postgres", "postgresql", "mysql", "mariadb", "mongo", "mongodb", 
 _ADD_A_CLAIM = "keep the data in a PersistentVolumeClaim"
 
 
-def autoscaling(scene: AuditContext) -> Iterator[Fact]:
-    yield from each_workload(scene, _autoscaler)
-    yield from each_namespace(scene, _lost_autoscalers)
+def autoscaling(context: AuditContext) -> Iterator[Fact]:
+    yield from each_workload(context, _autoscaler)
+    yield from each_namespace(context, _lost_autoscalers)
 
 
-def _scalers(scene: AuditContext, namespace: str) -> dict[tuple[str, str], Object]:
+def _scalers(context: AuditContext, namespace: str) -> dict[tuple[str, str], Object]:
     def read() -> dict[tuple[str, str], Object]:
-        found = scene.cluster.of("HorizontalPodAutoscaler", namespace)
+        found = context.cluster.of("HorizontalPodAutoscaler", namespace)
         return {(one["spec"]["scaleTargetRef"]["kind"], one["spec"]["scaleTargetRef"]["name"]): one for one in found}
 
-    return scene.once(f"autoscalers in {namespace}", read)
+    return context.once(f"autoscalers in {namespace}", read)
 
 
-def _autoscaler(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
-    scaler = _scalers(scene, workload.namespace).get((workload.kind, workload.name))
+def _autoscaler(context: AuditContext, workload: Workload) -> Iterator[Fact]:
+    scaler = _scalers(context, workload.namespace).get((workload.kind, workload.name))
     if scaler is None:
-        if workload.kind == "Deployment" and serves(scene, workload):
+        if workload.kind == "Deployment" and serves(context, workload):
             command = f"kubectl autoscale deployment -n {workload.namespace} {workload.name} --min=2 --max=6"
             ours = workload.labels.get("app.kubernetes.io/managed-by") == "slipway"
             own = "write autoscaling: {max: 6} into its item of slipway_services"
@@ -60,21 +60,21 @@ def _autoscaler(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
         yield configured(workload, f"scales from {least} to {most} pods{', and its autoscaler gets its metrics' if active.get('status') == 'True' else ''}")
 
 
-def _lost_autoscalers(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    there = {(kind, name_of(one)) for kind in _REPLICATED[:2] for one in scene.cluster.of(kind, namespace)}
-    for (kind, name), scaler in _scalers(scene, namespace).items():
+def _lost_autoscalers(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    there = {(kind, name_of(one)) for kind in _REPLICATED[:2] for one in context.cluster.of(kind, namespace)}
+    for (kind, name), scaler in _scalers(context, namespace).items():
         if kind in _REPLICATED[:2] and (kind, name) not in there:
             yield failed(named(scaler), f"scales the {kind} {name}, which does not exist", "correct scaleTargetRef")
 
 
-def disruption_budgets(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def disruption_budgets(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.kind == "Pod" and workload.lasting and not owner(workload.object)[0]:
         yield failed(workload, "has no controller, so nothing starts it again after a drain", "run it as a Deployment")
     if workload.kind not in _REPLICATED:
         return
     if workload.replicas == 1:
         yield failed(workload, "has a single replica, so a drain stops it", "replicas: 2")
-    budgets = selecting(scene, "PodDisruptionBudget", workload)
+    budgets = selecting(context, "PodDisruptionBudget", workload)
     if not budgets:
         selector = ",".join(f"{key}={value}" for key, value in dig(workload.object, "spec", "selector", "matchLabels").items())
         yield failed(
@@ -97,31 +97,31 @@ def _evictable(budget: Object, replicas: int) -> int:
     return pods(budget["maxUnavailable"]) if "maxUnavailable" in budget else replicas - pods(budget.get("minAvailable", 0))
 
 
-def zones(scene: AuditContext) -> Iterator[Fact]:
-    yield from guarded("cluster", lambda: _nodes(scene))
-    yield from each_workload(scene, _spread)
+def zones(context: AuditContext) -> Iterator[Fact]:
+    yield from guarded("cluster", lambda: _nodes(context))
+    yield from each_workload(context, _spread)
 
 
-def _zones(scene: AuditContext) -> dict[str, str]:
+def _zones(context: AuditContext) -> dict[str, str]:
     """Return the zones of the nodes that have one."""
-    nodes = scene.cluster.everywhere("Node")
-    return scene.once("zones", lambda: {name_of(one): zone for one in nodes if (zone := dig(one, "metadata", "labels").get(_ZONE))})
+    nodes = context.cluster.everywhere("Node")
+    return context.once("zones", lambda: {name_of(one): zone for one in nodes if (zone := dig(one, "metadata", "labels").get(_ZONE))})
 
 
-def _nodes(scene: AuditContext) -> Iterator[Fact]:
-    ready = [one for one in scene.cluster.everywhere("Node") if condition(one, "Ready").get("status") == "True"]
-    names = sorted({zone for one in ready if (zone := _zones(scene).get(name_of(one)))})
+def _nodes(context: AuditContext) -> Iterator[Fact]:
+    ready = [one for one in context.cluster.everywhere("Node") if condition(one, "Ready").get("status") == "True"]
+    names = sorted({zone for one in ready if (zone := _zones(context).get(name_of(one)))})
     kernels = {dig(one, "status", "nodeInfo").get("bootID") or name_of(one) for one in ready}
     if len(names) < 2:
         yield failed(
             "cluster", f"all ready nodes are in the zone {names[0]}" if names else f"no ready node has the label {_ZONE}", "add nodes in a second zone"
         )
-    elif any(scene.cluster.workloads(namespace) for namespace in scene.namespaces):
+    elif any(context.cluster.workloads(namespace) for namespace in context.namespaces):
         text = f"its nodes are in the zones {', '.join(names)}"
         yield proven("cluster", text) if len(kernels) > 1 else configured("cluster", f"{text}, but only by their labels: they share a single machine")
 
 
-def _spread(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def _spread(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.kind not in _REPLICATED:
         return
     apart = dig(workload.spec, "affinity", "podAntiAffinity")
@@ -132,7 +132,7 @@ def _spread(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
         rule = f"maxSkew: 1, topologyKey: {_ZONE}, whenUnsatisfiable: DoNotSchedule, labelSelector: its selector"
         yield failed(workload, "has no rule that spreads its pods over zones", f"topologySpreadConstraints: [{{{rule}}}]")
     elif workload.replicas != 1:
-        placed = [zone for pod in workload.pods if is_ready(pod) and (zone := _zones(scene).get(pod["spec"].get("nodeName")))]
+        placed = [zone for pod in workload.pods if is_ready(pod) and (zone := _zones(context).get(pod["spec"].get("nodeName")))]
         names = sorted(set(placed))
         if len(names) == 1 and len(placed) > 1:
             yield failed(workload, f"all its ready pods are in the zone {names[0]}", "whenUnsatisfiable: DoNotSchedule, and replace its pods")
@@ -140,25 +140,25 @@ def _spread(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
             yield proven(workload, f"has ready pods in {', '.join(names)}") if len(names) > 1 else configured(workload, "has a rule that spreads its pods")
 
 
-def storage(scene: AuditContext) -> Iterator[Fact]:
-    facts = [*each_namespace(scene, _claims), *each_workload(scene, _volumes)]
+def storage(context: AuditContext) -> Iterator[Fact]:
+    facts = [*each_namespace(context, _claims), *each_workload(context, _volumes)]
     yield from facts
-    if all(fact.fallback for fact in facts) and any(scene.cluster.workloads(namespace) for namespace in scene.namespaces):
-        classes = ", ".join(map(name_of, scene.cluster.everywhere("StorageClass")))
+    if all(fact.fallback for fact in facts) and any(context.cluster.workloads(namespace) for namespace in context.namespaces):
+        classes = ", ".join(map(name_of, context.cluster.everywhere("StorageClass")))
         yield configured("cluster", f"no workload has a claim; the storage classes are {classes}") if classes else failed("cluster", "has no StorageClass", "")
 
 
-def _claims(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    for claim in scene.cluster.of("PersistentVolumeClaim", namespace):
-        yield from guarded(named(claim), partial(_claim, scene, claim))
+def _claims(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    for claim in context.cluster.of("PersistentVolumeClaim", namespace):
+        yield from guarded(named(claim), partial(_claim, context, claim))
 
 
-def _claim(scene: AuditContext, claim: Object) -> Iterator[Fact]:
+def _claim(context: AuditContext, claim: Object) -> Iterator[Fact]:
     phase, wanted = dig(claim, "status").get("phase", "Pending"), claim["spec"].get("storageClassName")
     if phase == "Bound":
         yield configured(named(claim), f"is bound to a volume, with the access {', '.join(claim['spec'].get('accessModes') or [])}")
         return
-    found = next((one for one in scene.cluster.everywhere("StorageClass") if name_of(one) == wanted), {})
+    found = next((one for one in context.cluster.everywhere("StorageClass") if name_of(one) == wanted), {})
     if phase == "Pending" and found.get("volumeBindingMode") == "WaitForFirstConsumer":
         yield configured(named(claim), f"gets a volume of the class {wanted} with its first pod")
     else:
@@ -166,7 +166,7 @@ def _claim(scene: AuditContext, claim: Object) -> Iterator[Fact]:
         yield failed(named(claim), f"is {phase}{lacks}", "set storageClassName to a class whose driver runs")
 
 
-def _volumes(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def _volumes(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     volumes = workload.spec.get("volumes") or []
     written = {mount["name"] for one in workload.containers for mount in one.get("volumeMounts") or [] if not mount.get("readOnly")}
     for volume in volumes:
@@ -176,13 +176,13 @@ def _volumes(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     database = workload.lasting and program(workload.containers[0].get("image", "")) in _DATABASES
     if database and not claimed and not dig(workload.object, "spec").get("volumeClaimTemplates"):
         yield failed(workload, "runs a database without a claim, so its data ends with its pod", _ADD_A_CLAIM)
-    yield from _mounted_claims(scene, workload, claimed)
+    yield from _mounted_claims(context, workload, claimed)
 
 
-def _mounted_claims(scene: AuditContext, workload: Workload, claimed: Sequence[str]) -> Iterator[Fact]:
+def _mounted_claims(context: AuditContext, workload: Workload, claimed: Sequence[str]) -> Iterator[Fact]:
     for name in claimed:
-        claims = scene.once(
-            f"claims in {workload.namespace}", lambda: {name_of(one): one for one in scene.cluster.of("PersistentVolumeClaim", workload.namespace)}
+        claims = context.once(
+            f"claims in {workload.namespace}", lambda: {name_of(one): one for one in context.cluster.of("PersistentVolumeClaim", workload.namespace)}
         )
         if name not in claims:
             yield failed(workload, f"mounts the claim {name}, which does not exist", "create the claim, or correct claimName")

@@ -16,23 +16,23 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 _Index = dict[tuple[str, ...], dict[tuple[str | None, ...], list[tuple[Object, Object]]]]
 
 
-def each_workload(scene: AuditContext, judge: Callable[[AuditContext, Workload], Iterable[Fact]]) -> Iterator[Fact]:
+def each_workload(context: AuditContext, judge: Callable[[AuditContext, Workload], Iterable[Fact]]) -> Iterator[Fact]:
     """Judge each workload. Kinds that can't be read leave the item unknown, and so do namespaces in which the judge finds nothing to say."""
-    for namespace in scene.namespaces:
-        facts = [unknown(gap.facts["subject"], gap.message, gap.facts["fix"]) for gap in scene.cluster.gaps(namespace)]
-        facts += [fact for one in scene.cluster.workloads(namespace) for fact in guarded(one, partial(judge, scene, one))]
-        empty = ("has nothing that this applies to", "") if scene.cluster.workloads(namespace) else ("has no workloads", "audit it when services run there")
+    for namespace in context.namespaces:
+        facts = [unknown(gap.facts["subject"], gap.message, gap.facts["fix"]) for gap in context.cluster.gaps(namespace)]
+        facts += [fact for one in context.cluster.workloads(namespace) for fact in guarded(one, partial(judge, context, one))]
+        empty = ("has nothing that this applies to", "") if context.cluster.workloads(namespace) else ("has no workloads", "audit it when services run there")
         yield from facts or [fallback(unknown(f"Namespace {namespace}", *empty))]
 
 
-def each_namespace(scene: AuditContext, judge: Callable[[AuditContext, str], Iterable[Fact]]) -> Iterator[Fact]:
-    for namespace in scene.namespaces:
-        yield from guarded(f"Namespace {namespace}", partial(judge, scene, namespace))
+def each_namespace(context: AuditContext, judge: Callable[[AuditContext, str], Iterable[Fact]]) -> Iterator[Fact]:
+    for namespace in context.namespaces:
+        yield from guarded(f"Namespace {namespace}", partial(judge, context, namespace))
 
 
-def selecting(scene: AuditContext, kind: str, workload: Workload) -> list[Object]:
+def selecting(context: AuditContext, kind: str, workload: Workload) -> list[Object]:
     """Return the Services, NetworkPolicies or PodDisruptionBudgets that select a workload's pods. The index keeps the time linear."""
-    index: _Index = scene.once(f"{kind} in {workload.namespace}", lambda: _indexed(scene.cluster.of(kind, workload.namespace)))
+    index: _Index = context.once(f"{kind} in {workload.namespace}", lambda: _indexed(context.cluster.of(kind, workload.namespace)))
     near = [pair for keys, by_values in index.items() for pair in by_values.get(tuple(map(workload.labels.get, keys)), ())]
     return [one for one, selector in near if selects(selector, workload.labels)]
 
@@ -49,9 +49,9 @@ def _indexed(objects: Iterable[Object]) -> _Index:
     return index
 
 
-def serves(scene: AuditContext, workload: Workload) -> bool:
+def serves(context: AuditContext, workload: Workload) -> bool:
     """Tell whether a workload takes requests."""
-    return any(map(listens, workload.spec["containers"])) or bool(selecting(scene, "Service", workload))
+    return any(map(listens, workload.spec["containers"])) or bool(selecting(context, "Service", workload))
 
 
 def listens(container: Object) -> bool:

@@ -34,11 +34,11 @@ _INJECTED = {
 }
 
 
-def network_policies(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def network_policies(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.spec.get("hostNetwork"):
         yield failed(workload, "uses the network of its node, where no policy applies", "remove hostNetwork")
         return
-    policies = selecting(scene, "NetworkPolicy", workload)
+    policies = selecting(context, "NetworkPolicy", workload)
     faults = []
     for direction, peers in (("Ingress", "from"), ("Egress", "to")):
         for one in (one for one in policies if direction in _directions(one)):
@@ -46,8 +46,8 @@ def network_policies(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
                 faults.append(failed(workload, f"{named(one)} allows all {direction.lower()}", f"name the peers below `{peers}`, and the ports"))
     if lacking := [direction for direction in ("Ingress", "Egress") if not any(direction in _directions(one) for one in policies)]:
         text = f"no NetworkPolicy limits its {' or '.join(lacking).lower()}"
-        others = [one for kind in _OTHER_POLICIES for one in scene.cluster.of(kind, workload.namespace)]
-        others += [one for kind in _OTHER_CLUSTER_POLICIES for one in scene.cluster.everywhere(kind)]
+        others = [one for kind in _OTHER_POLICIES for one in context.cluster.of(kind, workload.namespace)]
+        others += [one for kind in _OTHER_CLUSTER_POLICIES for one in context.cluster.everywhere(kind)]
         fix = f"add a NetworkPolicy with podSelector: {{}} and policyTypes: [Ingress, Egress] to {workload.namespace}, and one for each allowed connection"
         faults.append(unknown(workload, f"{text}, and {named(others[0])} was not evaluated", fix) if others else failed(workload, text, fix))
     yield from faults or [configured(workload, f"its ingress and egress are limited by {', '.join(sorted(map(name_of, policies)))}")]
@@ -65,14 +65,14 @@ def _allows_all(rule: Object, peers: str) -> bool:
     return not rule.get("ports") and (not rule.get(peers) or any(map(anybody, rule[peers])))
 
 
-def ingress(scene: AuditContext) -> Iterator[Fact]:
+def ingress(context: AuditContext) -> Iterator[Fact]:
     for judge in (_ingresses, _http_routes, _openshift_routes, _side_doors):
-        yield from each_namespace(scene, judge)
+        yield from each_namespace(context, judge)
     yield fallback(unknown("cluster", "no Ingress or route leads to these namespaces"))
 
 
-def _ingresses(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    for one in scene.cluster.of("Ingress", namespace):
+def _ingresses(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    for one in context.cluster.of("Ingress", namespace):
         spec, notes = one["spec"], dig(one, "metadata", "annotations")
         covered = {host for each in spec.get("tls") or [] for host in each.get("hosts") or ["*"]}
         hosts = [rule.get("host") or "*" for rule in spec.get("rules") or [{}]]
@@ -81,18 +81,18 @@ def _ingresses(scene: AuditContext, namespace: str) -> Iterator[Fact]:
             yield failed(named(one), f"serves {', '.join(plain)} without TLS", f"tls: [{{hosts: [{', '.join(plain)}], secretName: {name_of(one)}-tls}}]")
         else:
             yield configured(named(one), f"serves {', '.join(hosts)} with TLS")
-        for name in sorted(_backends(one) - _services(scene, namespace)):
+        for name in sorted(_backends(one) - _services(context, namespace)):
             yield failed(named(one), f"leads to the Service {name}, which does not exist", "correct the name of the backend")
         if not dig(one, "status", "loadBalancer").get("ingress"):
-            yield from guarded(named(one), partial(_controller, scene, one))
+            yield from guarded(named(one), partial(_controller, context, one))
 
 
-def _services(scene: AuditContext, namespace: str) -> set[str]:
-    return scene.once(f"names of Services in {namespace}", lambda: set(map(name_of, scene.cluster.of("Service", namespace))))
+def _services(context: AuditContext, namespace: str) -> set[str]:
+    return context.once(f"names of Services in {namespace}", lambda: set(map(name_of, context.cluster.of("Service", namespace))))
 
 
-def _controller(scene: AuditContext, one: Object) -> Iterator[Fact]:
-    classes, wanted = set(map(name_of, scene.cluster.everywhere("IngressClass"))), one["spec"].get("ingressClassName")
+def _controller(context: AuditContext, one: Object) -> Iterator[Fact]:
+    classes, wanted = set(map(name_of, context.cluster.everywhere("IngressClass"))), one["spec"].get("ingressClassName")
     if not classes or (wanted and wanted not in classes):
         yield failed(named(one), "has no address, and no IngressClass fits it", "install an ingress controller, and name its class in ingressClassName")
 
@@ -104,21 +104,21 @@ def _backends(route: Object) -> set[str]:
     return {each["name"] for each in found if each}
 
 
-def _http_routes(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    for route in filter(_backends, scene.cluster.of(f"HTTPRoute.{_GATEWAY_API}", namespace)):  # the others only redirect
+def _http_routes(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    for route in filter(_backends, context.cluster.of(f"HTTPRoute.{_GATEWAY_API}", namespace)):  # the others only redirect
         for parent in dig(route, "status").get("parents") or []:
             for each in parent.get("conditions") or []:
                 if each["type"] in ("Accepted", "ResolvedRefs") and each["status"] == "False":
                     yield failed(named(route), f"its gateway refuses it: {each.get('reason')}", f"kubectl describe httproute -n {namespace} {name_of(route)}")
         for parent in route["spec"].get("parentRefs") or []:
             if parent.get("kind", "Gateway") == "Gateway":
-                yield from guarded(named(route), partial(_listeners, scene, route, parent))
+                yield from guarded(named(route), partial(_listeners, context, route, parent))
 
 
-def _listeners(scene: AuditContext, route: Object, parent: Object) -> Iterator[Fact]:
+def _listeners(context: AuditContext, route: Object, parent: Object) -> Iterator[Fact]:
     own = route["metadata"]["namespace"]
     home = parent.get("namespace", own)
-    gateway = next((one for one in scene.cluster.of(f"Gateway.{_GATEWAY_API}", home) if name_of(one) == parent["name"]), None)
+    gateway = next((one for one in context.cluster.of(f"Gateway.{_GATEWAY_API}", home) if name_of(one) == parent["name"]), None)
     if gateway is None:
         yield failed(named(route), f"names the Gateway {home}/{parent['name']}, which does not exist", "correct parentRefs")
         return
@@ -131,23 +131,23 @@ def _listeners(scene: AuditContext, route: Object, parent: Object) -> Iterator[F
                 yield failed(named(route), f"is served without TLS by the listener {one['name']} of {named(gateway)}", "set sectionName to an HTTPS listener")
 
 
-def _openshift_routes(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    for one in scene.cluster.of("Route.route.openshift.io", namespace):
+def _openshift_routes(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    for one in context.cluster.of("Route.route.openshift.io", namespace):
         if (tls := dig(one, "spec", "tls")) and tls.get("insecureEdgeTerminationPolicy") != "Allow":
             yield configured(named(one), "is served with TLS")
         else:
             yield failed(named(one), "is served without TLS", "tls: {termination: edge, insecureEdgeTerminationPolicy: Redirect}")
 
 
-def _side_doors(scene: AuditContext, namespace: str) -> Iterator[Fact]:
+def _side_doors(context: AuditContext, namespace: str) -> Iterator[Fact]:
     """Find Services that are open to the outside, except those of a controller, and the node ports to which a load balancer sends a route."""
-    exposed = [one for one in scene.cluster.of("Service", namespace) if one["spec"].get("type") in ("NodePort", "LoadBalancer")]
+    exposed = [one for one in context.cluster.of("Service", namespace) if one["spec"].get("type") in ("NodePort", "LoadBalancer")]
     if not exposed:
         return
-    if gaps := scene.cluster.gaps(namespace):  # a controller may be among the workloads that can't be read
+    if gaps := context.cluster.gaps(namespace):  # a controller may be among the workloads that can't be read
         raise gaps[0]
-    routed = {name for route in scene.cluster.of("Ingress", namespace) if dig(route, "status", "loadBalancer") for name in _backends(route)}
-    controllers = {name_of(service) for one in scene.cluster.workloads(namespace) if _is_controller(one) for service in selecting(scene, "Service", one)}
+    routed = {name for route in context.cluster.of("Ingress", namespace) if dig(route, "status", "loadBalancer") for name in _backends(route)}
+    controllers = {name_of(service) for one in context.cluster.workloads(namespace) if _is_controller(one) for service in selecting(context, "Service", one)}
     for one in exposed:
         if name_of(one) not in controllers and not (one["spec"]["type"] == "NodePort" and name_of(one) in routed):
             yield failed(named(one), f"is a {one['spec']['type']}, so requests pass no gateway", "type: ClusterIP, and a route or an Ingress to it")
@@ -162,8 +162,8 @@ def _is_controller(workload: Workload) -> bool:
     )
 
 
-def service_mesh(scene: AuditContext) -> Iterator[Fact]:
-    facts = list(each_workload(scene, _meshed))
+def service_mesh(context: AuditContext) -> Iterator[Fact]:
+    facts = list(each_workload(context, _meshed))
     if {fact.text for fact in facts if not fact.fallback} == {_NO_MESH}:
         facts = [failed("cluster", "no workload of these namespaces is in a mesh, so calls between services are encrypted only if they do that themselves", "")]
     yield from facts
@@ -179,13 +179,13 @@ def _marks(one: Object) -> Object:
     return dig(one, "metadata", "labels") | dig(one, "metadata", "annotations")
 
 
-def _meshed(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
-    if not workload.lasting or workload.kind == "DaemonSet" or scene.cluster.gaps(workload.namespace, ("ReplicaSet", "Pod")):
+def _meshed(context: AuditContext, workload: Workload) -> Iterator[Fact]:
+    if not workload.lasting or workload.kind == "DaemonSet" or context.cluster.gaps(workload.namespace, ("ReplicaSet", "Pod")):
         return  # only the pods show a proxy that was injected
     found = [_proxy(spec) for spec in [pod["spec"] for pod in workload.pods] or [workload.spec]]
     mesh = found[0] if all(found) else ""
     if not mesh:
-        marks = _marks(scene.cluster.namespace(workload.namespace)) | _marks(workload.template)
+        marks = _marks(context.cluster.namespace(workload.namespace)) | _marks(workload.template)
         promised = "" if workload.pods else next((name for (key, value), name in _INJECTED.items() if marks.get(key) == value), "")
         ambient = marks.get(istio.LABEL) == istio.AMBIENT
         if ambient and not all(istio.captured(pod) for pod in workload.pods if dig(pod, "status").get("phase") == "Running"):

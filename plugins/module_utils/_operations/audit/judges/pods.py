@@ -25,20 +25,20 @@ _VOLUMES = {"name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", 
 _FIXED_TAG = re.compile(r"\d+\.\d+\.\d+|(?<![a-z0-9])g?[0-9a-f]{7,}(?![a-z0-9])")
 
 
-def pod_security(scene: AuditContext) -> Iterator[Fact]:
-    for facts in scene.cluster.client.map(lambda name: list(guarded(f"Namespace {name}", lambda: _admission(scene, name))), scene.namespaces):
+def pod_security(context: AuditContext) -> Iterator[Fact]:
+    for facts in context.cluster.client.map(lambda name: list(guarded(f"Namespace {name}", lambda: _admission(context, name))), context.namespaces):
         yield from facts
-    yield from (fact for fact in each_workload(scene, _privileges) if not fact.fallback)
+    yield from (fact for fact in each_workload(context, _privileges) if not fact.fallback)
 
 
-def _admission(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    subject, clock, client = f"Namespace {namespace}", Clock(), scene.cluster.client
+def _admission(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    subject, clock, client = f"Namespace {namespace}", Clock(), context.cluster.client
     fix = f"kubectl label --overwrite namespace {namespace} {_ENFORCE}=restricted"
     judged = admission.check(Cluster(client, _no_commands, clock.monotonic, clock.sleep), namespace)[0]
     if judged.verdict in (PASS, FAIL):
         yield proven(subject, f"dry run: {judged.reason}") if judged.verdict == PASS else failed(subject, f"dry run: {judged.reason}", fix)
         return
-    level = dig(scene.cluster.namespace(namespace), "metadata", "labels").get(_ENFORCE)
+    level = dig(context.cluster.namespace(namespace), "metadata", "labels").get(_ENFORCE)
     if level == "restricted":
         yield configured(subject, f"its label enforces the level restricted; a dry run had no result: {judged.reason}")
     elif level:
@@ -51,7 +51,7 @@ def _no_commands(*_arguments: object, **_options: object) -> NoReturn:
     raise AssertionError("a dry run starts no command")
 
 
-def _privileges(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def _privileges(_context: AuditContext, workload: Workload) -> Iterator[Fact]:
     spec = workload.spec
     for field in ("hostNetwork", "hostPID", "hostIPC"):
         if spec.get(field):
@@ -85,11 +85,11 @@ def _unsafe(container: Object, context: Object) -> Iterator[tuple[str, str]]:
         yield "has no seccomp profile", "seccompProfile: {type: RuntimeDefault}"
 
 
-def resources(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def resources(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     """A limit of CPU is not required: it slows a container down while its node is idle."""
     lacking = {each["name"]: lacks for each in workload.containers if (lacks := _lacks(dig(workload.spec, "resources"), dig(each, "resources")))}
     if lacking:
-        ranges = [limit for one in scene.cluster.of("LimitRange", workload.namespace) for limit in one["spec"]["limits"] if limit["type"] == "Container"]
+        ranges = [limit for one in context.cluster.of("LimitRange", workload.namespace) for limit in one["spec"]["limits"] if limit["type"] == "Container"]
         defaults = [{"requests": limit.get("defaultRequest"), "limits": limit.get("default")} for limit in ranges]
         lacking = {name: left for name, lacks in lacking.items() if (left := [each for each in lacks if each in _lacks(*defaults)])}
     for name, lacks in lacking.items():
@@ -108,13 +108,13 @@ def _lacks(*sources: Object) -> list[str]:
     return [name for name, there in (found | {"limit of memory": has("memory", "limits")}).items() if not there]
 
 
-def health_checks(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def health_checks(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     """The first container needs a liveness probe, and so does each with a port. Those that take requests need a readiness probe, too."""
     if not workload.lasting:
         return
     faults, containers = [], workload.spec["containers"]
     for one in [each for each in containers if listens(each)] or containers[:1]:
-        wanted = ["readinessProbe", "livenessProbe"] if one.get("readinessProbe") or serves(scene, workload) else ["livenessProbe"]
+        wanted = ["readinessProbe", "livenessProbe"] if one.get("readinessProbe") or serves(context, workload) else ["livenessProbe"]
         if lacks := [probe for probe in wanted if not one.get(probe)]:
             fix = ", ".join(f"{probe}: {{httpGet: {{path: /PATH, port: PORT}}}}" for probe in lacks)
             faults.append(failed(workload, f"container {one['name']} has no {' and no '.join(lacks)}", fix))
@@ -124,7 +124,7 @@ def health_checks(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     yield from faults or [configured(workload, "has its health checks")]
 
 
-def immutable_images(_scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def immutable_images(_context: AuditContext, workload: Workload) -> Iterator[Fact]:
     for container in workload.containers:
         name, image = container["name"], container.get("image", "")
         tag = image.rpartition("/")[2].partition(":")[2]

@@ -27,14 +27,14 @@ _CATALOGUES = ("CompositeResourceDefinition.apiextensions.crossplane.io", "Resou
 _OLDEST = timedelta(days=8)  # a weekly schedule, and a day to run
 
 
-def _running(scene: AuditContext, programs: Sequence[str], what: str, kinds: Sequence[str] = ("Deployment", "StatefulSet", "DaemonSet")) -> list[Fact]:
+def _running(context: AuditContext, programs: Sequence[str], what: str, kinds: Sequence[str] = ("Deployment", "StatefulSet", "DaemonSet")) -> list[Fact]:
     """Judge the workloads that run one of these programs. A single ready one is enough."""
     found, gaps = [], []
     for kind in kinds:
         try:
-            found += scene.cluster.everywhere(kind)
+            found += context.cluster.everywhere(kind)
         except Unread as gap:
-            found += scene.cluster.visible(kind, scene.namespaces)
+            found += context.cluster.visible(kind, context.namespaces)
             gaps.append(unknown("cluster", f"{what} can't be looked for: {gap.message} of all namespaces", gap.facts["fix"]))
     tools = [(one, name) for one in found for each in Workload(one).spec["containers"] if (name := program(each.get("image", ""))) in programs]
     ready = [configured(named(one), f"runs {name}") for one, name in tools if dig(one, "status").get("readyReplicas") or dig(one, "status").get("numberReady")]
@@ -45,43 +45,45 @@ def _running(scene: AuditContext, programs: Sequence[str], what: str, kinds: Seq
     return ready or down or gaps[:1] or [unknown("cluster", f"{what} was not seen")]
 
 
-def logs(scene: AuditContext) -> list[Fact]:
-    return _running(scene, _LOGS, "a log agent on the nodes", ["DaemonSet"])
+def logs(context: AuditContext) -> list[Fact]:
+    return _running(context, _LOGS, "a log agent on the nodes", ["DaemonSet"])
 
 
-def metrics(scene: AuditContext) -> list[Fact]:
-    return _running(scene, _METRICS, "a collector of metrics")
+def metrics(context: AuditContext) -> list[Fact]:
+    return _running(context, _METRICS, "a collector of metrics")
 
 
-def dashboards(scene: AuditContext) -> Iterator[Fact]:
-    found = scene.cluster.everywhere("GrafanaDashboard.grafana.integreatly.org")
-    homes = [one["metadata"]["namespace"] for one in scene.cluster.everywhere("Deployment") if "grafana" in name_of(one)]
-    found = found or [one for one in scene.cluster.visible("ConfigMap", [*homes, *scene.namespaces]) if "grafana_dashboard" in dig(one, "metadata", "labels")]
-    yield from _running(scene, ["grafana"], "Grafana")
+def dashboards(context: AuditContext) -> Iterator[Fact]:
+    found = context.cluster.everywhere("GrafanaDashboard.grafana.integreatly.org")
+    homes = [one["metadata"]["namespace"] for one in context.cluster.everywhere("Deployment") if "grafana" in name_of(one)]
+    found = found or [
+        one for one in context.cluster.visible("ConfigMap", [*homes, *context.namespaces]) if "grafana_dashboard" in dig(one, "metadata", "labels")
+    ]
+    yield from _running(context, ["grafana"], "Grafana")
     yield configured(named(found[0]), "is a dashboard") if found else unknown("cluster", "no dashboard was seen")
 
 
-def alerts(scene: AuditContext) -> Iterator[Fact]:
-    yield from _running(scene, _ALERTS, "an Alertmanager")
-    files = [one for kind in ("PrometheusRule.monitoring.coreos.com", "VMRule.operator.victoriametrics.com") for one in scene.cluster.everywhere(kind)]
+def alerts(context: AuditContext) -> Iterator[Fact]:
+    yield from _running(context, _ALERTS, "an Alertmanager")
+    files = [one for kind in ("PrometheusRule.monitoring.coreos.com", "VMRule.operator.victoriametrics.com") for one in context.cluster.everywhere(kind)]
     count = sum("alert" in rule for one in files for group in dig(one, "spec").get("groups") or [] for rule in group.get("rules") or [])
     yield configured("cluster", f"has {count} alert rules; their receivers were not read") if count else unknown("cluster", "no alert rule was seen")
 
 
-def backups(scene: AuditContext) -> Iterator[Fact]:
-    return each_namespace(scene, _velero)
+def backups(context: AuditContext) -> Iterator[Fact]:
+    return each_namespace(context, _velero)
 
 
-def _velero(scene: AuditContext, namespace: str) -> Iterator[Fact]:
-    subject, schedules = f"Namespace {namespace}", scene.cluster.everywhere("Schedule.velero.io")
-    claims = scene.cluster.of("PersistentVolumeClaim", namespace)
-    if not claims and not scene.cluster.workloads(namespace):
+def _velero(context: AuditContext, namespace: str) -> Iterator[Fact]:
+    subject, schedules = f"Namespace {namespace}", context.cluster.everywhere("Schedule.velero.io")
+    claims = context.cluster.of("PersistentVolumeClaim", namespace)
+    if not claims and not context.cluster.workloads(namespace):
         return
-    if "velero.io" not in scene.cluster.groups:
+    if "velero.io" not in context.cluster.groups:
         yield from (unknown(one, "no backup was seen: Velero is not installed") for one in [*map(named, claims)] or [subject])
         return
     covering = [name_of(one) for one in schedules if _covers(dig(one, "spec", "template"), namespace) and not one["spec"].get("paused")]
-    made = [one for one in scene.cluster.everywhere("Backup.velero.io") if _covers(one["spec"], namespace) and dig(one, "status").get("completionTimestamp")]
+    made = [one for one in context.cluster.everywhere("Backup.velero.io") if _covers(one["spec"], namespace) and dig(one, "status").get("completionTimestamp")]
     last = max(made, key=lambda one: str(one["status"]["completionTimestamp"]), default=None)
     if not covering:
         yield failed(
@@ -92,10 +94,10 @@ def _velero(scene: AuditContext, namespace: str) -> Iterator[Fact]:
     else:
         at, phase = datetime.fromisoformat(last["status"]["completionTimestamp"]), last["status"].get("phase")
         text = f"its last backup, {name_of(last)}, is {phase}"
-        if phase == "Completed" and scene.now - at <= _OLDEST:
+        if phase == "Completed" and context.now - at <= _OLDEST:
             yield configured(subject, f"{text}; no restore was tried", at)
         else:
-            yield failed(subject, f"{text}, and {(scene.now - at).days} days old", f"velero backup describe {name_of(last)}", at)
+            yield failed(subject, f"{text}, and {(context.now - at).days} days old", f"velero backup describe {name_of(last)}", at)
 
 
 def _covers(backup: Object, namespace: str) -> bool:
@@ -103,12 +105,12 @@ def _covers(backup: Object, namespace: str) -> bool:
     return any(fnmatchcase(namespace, each) for each in included) and not any(fnmatchcase(namespace, each) for each in excluded)
 
 
-def images_scanned(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def images_scanned(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     def read() -> dict[tuple[str, str], Object]:
-        reports = (dig(one, "report") for one in scene.cluster.of("VulnerabilityReport.aquasecurity.github.io", workload.namespace))
+        reports = (dig(one, "report") for one in context.cluster.of("VulnerabilityReport.aquasecurity.github.io", workload.namespace))
         return {(program(dig(one, "artifact").get("repository", "")), dig(one, "artifact").get(key, "")): one for one in reports for key in ("tag", "digest")}
 
-    reports = scene.once(f"scans in {workload.namespace}", read)
+    reports = context.once(f"scans in {workload.namespace}", read)
     for image in dict.fromkeys(one.get("image", "") for one in workload.containers):
         report = reports.get((program(image), image.partition("@")[2] or image.rpartition("/")[2].partition(":")[2] or "latest"))
         if report is None:
@@ -118,34 +120,36 @@ def images_scanned(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
         text = f"Trivy scanned {image}: {critical} critical findings"
         yield (
             configured(workload, text, at)
-            if scene.now - at <= _OLDEST
+            if context.now - at <= _OLDEST
             else failed(workload, f"{text}, but too long ago", "check that Trivy's operator runs", at)
         )
 
 
-def images_signed(scene: AuditContext) -> Iterator[Fact]:
-    found = [one for one in scene.cluster.everywhere("ClusterImagePolicy.policy.sigstore.dev") if one["spec"].get("mode", "enforce") == "enforce"]
-    if found and not all(dig(scene.cluster.namespace(name), "metadata", "labels").get("policy.sigstore.dev/include") == "true" for name in scene.namespaces):
+def images_signed(context: AuditContext) -> Iterator[Fact]:
+    found = [one for one in context.cluster.everywhere("ClusterImagePolicy.policy.sigstore.dev") if one["spec"].get("mode", "enforce") == "enforce"]
+    if found and not all(
+        dig(context.cluster.namespace(name), "metadata", "labels").get("policy.sigstore.dev/include") == "true" for name in context.namespaces
+    ):
         found = []
-    for one in scene.cluster.everywhere("ClusterPolicy.kyverno.io"):
+    for one in context.cluster.everywhere("ClusterPolicy.kyverno.io"):
         checks = [check for rule in one["spec"].get("rules") or [] for check in rule.get("verifyImages") or []]
         found += [one] * any(str(check.get("failureAction") or one["spec"].get("validationFailureAction")).lower() == "enforce" for check in checks)
     facts = [configured(named(one), "refuses images without a signature; its patterns were not compared with the images") for one in found]
     yield from facts or [unknown("cluster", "no policy of Kyverno or Sigstore that enforces signatures was seen")]
 
 
-def _flux(scene: AuditContext, workload: Workload) -> Object:
+def _flux(context: AuditContext, workload: Workload) -> Object:
     """Return the object by which Flux delivers a workload, or an empty one."""
     labels = dig(workload.object, "metadata", "labels")
     for group, kind in _FLUX.items():
         if home := labels.get(f"{group}/namespace"):
-            return next((one for one in scene.cluster.of(f"{kind}.{group}", home) if name_of(one) == labels.get(f"{group}/name")), {})
+            return next((one for one in context.cluster.of(f"{kind}.{group}", home) if name_of(one) == labels.get(f"{group}/name")), {})
     return {}
 
 
-def deploy_pipeline(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def deploy_pipeline(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     marks = {*dig(workload.object, "metadata", "annotations"), *dig(workload.object, "metadata", "labels")}
-    if source := _flux(scene, workload):
+    if source := _flux(context, workload):
         if source["spec"].get("suspend") or condition(source, "Ready").get("status") == "False":
             yield failed(named(source), "is suspended or not ready, so Flux delivers nothing", f"flux get all -n {source['metadata']['namespace']}")
         else:
@@ -156,14 +160,14 @@ def deploy_pipeline(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
         yield unknown(workload, "neither Flux nor Argo CD delivers it")
 
 
-def rollback(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def rollback(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     if workload.kind != "Deployment":
         return
-    canaries = scene.once(
+    canaries = context.once(
         f"canaries in {workload.namespace}",
-        lambda: {dig(one, "spec", "targetRef").get("name"): one for one in scene.cluster.of("Canary.flagger.app", workload.namespace)},
+        lambda: {dig(one, "spec", "targetRef").get("name"): one for one in context.cluster.of("Canary.flagger.app", workload.namespace)},
     )
-    source = _flux(scene, workload)
+    source = _flux(context, workload)
     remedy = dig(source, "spec", "upgrade", "remediation")
     if canary := canaries.get(workload.name) or canaries.get(workload.name.removesuffix("-primary")):
         yield configured(workload, f"Flagger rolls it back by {named(canary)}")
@@ -173,9 +177,9 @@ def rollback(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
         yield unknown(workload, "nothing in the cluster rolls it back: a Deployment only stops a failed rollout")
 
 
-def secret_store(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
+def secret_store(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     def read() -> dict[str, Object]:
-        return {_target(one): one for kind in _STORES for one in scene.cluster.of(kind, workload.namespace)}
+        return {_target(one): one for kind in _STORES for one in context.cluster.of(kind, workload.namespace)}
 
     volumes = workload.spec.get("volumes") or []
     if any(dig(one, "csi").get("driver") == "secrets-store.csi.k8s.io" for one in volumes):
@@ -185,7 +189,7 @@ def secret_store(scene: AuditContext, workload: Workload) -> Iterator[Fact]:
     used += [dig(one, "secret").get("secretName") for one in volumes]
     used += [dig(each, "secret").get("name") for one in volumes for each in dig(one, "projected").get("sources") or []]
     for name in filter(None, dict.fromkeys(used)):
-        subject, source = f"Secret {workload.namespace}/{name}", scene.once(f"stores in {workload.namespace}", read).get(name)
+        subject, source = f"Secret {workload.namespace}/{name}", context.once(f"stores in {workload.namespace}", read).get(name)
         if source is None:
             yield unknown(subject, "no store was seen to fill it")
         elif any(condition(source, kind).get("status") == "False" for kind in ("Ready", "Synced")):
@@ -199,20 +203,22 @@ def _target(source: Object) -> str:
     return str(spec.get("secretName") or dig(spec, "target").get("name") or dig(spec, "destination").get("name") or name_of(source))
 
 
-def api_gateway(scene: AuditContext) -> list[Fact]:
-    routes = [one for one in scene.cluster.visible("Ingress", scene.namespaces) if any(key.endswith(_GUARDS) for key in dig(one, "metadata", "annotations"))]
-    return [configured(named(one), "has a login, a rate limit or a plugin") for one in routes] or _running(scene, _GATEWAYS, "an API gateway")
+def api_gateway(context: AuditContext) -> list[Fact]:
+    routes = [
+        one for one in context.cluster.visible("Ingress", context.namespaces) if any(key.endswith(_GUARDS) for key in dig(one, "metadata", "annotations"))
+    ]
+    return [configured(named(one), "has a login, a rate limit or a plugin") for one in routes] or _running(context, _GATEWAYS, "an API gateway")
 
 
-def catalogue(scene: AuditContext) -> list[Fact]:
-    offers = [configured(named(one), "offers a type of resource") for kind in _CATALOGUES for one in scene.cluster.everywhere(kind)]
+def catalogue(context: AuditContext) -> list[Fact]:
+    offers = [configured(named(one), "offers a type of resource") for kind in _CATALOGUES for one in context.cluster.everywhere(kind)]
     return offers or [unknown("cluster", "no catalogue of Crossplane, kro or a service broker was seen")]
 
 
-def single_sign_on(scene: AuditContext) -> list[Fact]:
+def single_sign_on(context: AuditContext) -> list[Fact]:
     """A hosted control plane hides its settings."""
-    servers = [one for one in scene.cluster.visible("Pod", ["kube-system"]) if dig(one, "metadata", "labels").get("component") == "kube-apiserver"]
+    servers = [one for one in context.cluster.visible("Pod", ["kube-system"]) if dig(one, "metadata", "labels").get("component") == "kube-apiserver"]
     flags = {word.partition("=")[0] for one in servers for each in one["spec"]["containers"] for word in [*each.get("command", []), *each.get("args", [])]}
     if "--oidc-issuer-url" in flags:
         return [configured(named(servers[0]), "accepts the tokens of an identity provider")]
-    return _running(scene, _LOGINS, "an identity provider of the API server")
+    return _running(context, _LOGINS, "an identity provider of the API server")

@@ -48,7 +48,7 @@ def _saved_scan(report: Mapping[str, Any], image: Mapping[str, Any]) -> _Scan:
 
 def scanned(records: Records) -> Iterator[Fact]:
     """The item asks for the scan, not for its result: the gate judges the findings."""
-    cluster, saved = records.scene.cluster, _saved_scans(records)
+    cluster, saved = records.context.cluster, _saved_scans(records)
     cluster.of("Pod", records.namespace)  # unread is not absent
     pods = [pod for workload in cluster.workloads(records.namespace) for pod in workload.pods]
     images = sorted({each["image"] for pod in pods for each in (*pod["spec"]["containers"], *pod["spec"].get("initContainers", []))})

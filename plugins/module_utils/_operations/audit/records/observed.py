@@ -33,7 +33,7 @@ def _by_provider(in_cluster: Judge, on_aws: Callable[[Records, CloudWatch], Iter
         if _made(records).get("profile", "off") == "off":  # other tools may do the work
             return [fallback(failed(records, "observability_profile is off", "set observability_profile: minimal, and run site.yml"))]
         if "cloudwatch" in _made(records):
-            return on_aws(records, records.scene.once("cloudwatch", lambda: CloudWatch.of(_made(records), records.site["aws"]["profile"])))
+            return on_aws(records, records.context.once("cloudwatch", lambda: CloudWatch.of(_made(records), records.site["aws"]["profile"])))
         return in_cluster(records)
 
     return of
@@ -97,7 +97,7 @@ def _dashboards(records: Records) -> Iterator[Fact]:
     if "stack" in made:
         return
     store = Metrics.of(made, records.client, records.ca_file)
-    files = next((one.get("data") for one in records.scene.cluster.of("ConfigMap", made["namespace"]) if one["metadata"]["name"] == "dashboards"), None)
+    files = next((one.get("data") for one in records.context.cluster.of("ConfigMap", made["namespace"]) if one["metadata"]["name"] == "dashboards"), None)
     if not files:
         yield failed(records, "the pages have no dashboard", _AGAIN)
     for name, text in sorted((files or {}).items()):
@@ -122,16 +122,16 @@ def _alerts(records: Records) -> Iterator[Fact]:
     made, people = _made(records), records.given["receivers"]
     if "stack" in made:
         return
-    manager = next((one for one in records.scene.cluster.workloads(made["namespace"]) if one.name == alert.NAME), None)
-    records.scene.cluster.of("StatefulSet", made["namespace"])  # unread is not absent
+    manager = next((one for one in records.context.cluster.workloads(made["namespace"]) if one.name == alert.NAME), None)
+    records.context.cluster.of("StatefulSet", made["namespace"])  # unread is not absent
     if not people:
         yield failed(records, "its alerts reach nobody", _RECEIVER)
     elif manager is None or not manager.object.get("status", {}).get("readyReplicas"):
         yield failed(records, "Alertmanager does not run", _AGAIN)
     else:
         settings = manager.template["metadata"].get("annotations", {}).get("slipway.platform/configuration", "")
-        if "alert" in records.scene.probes:
-            alert.run(records.client, made["namespace"], settings, records.folder / "evidence", records.scene.progress)
+        if "alert" in records.context.probes:
+            alert.run(records.client, made["namespace"], settings, records.folder / "evidence", records.context.progress)
         found = saved.find(records, made["namespace"], "alert")
         read = configured(records, f"Alertmanager runs, with the receivers {', '.join(people)}")
         yield saved.tried(read, found if found and found.seen.get("settings") == settings else None, "alert")

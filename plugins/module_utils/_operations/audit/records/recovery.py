@@ -32,7 +32,7 @@ def _with_backups(facts: Callable[[Records, Settings], Iterator[Fact]]) -> Calla
 
 def _drill(records: Records, settings: Settings) -> tuple[Fact, dict[str, str]]:
     """Judge the last drill. Also return its figures that miss their objectives."""
-    found = records.scene.once("drills", lambda: drills.read(records.store, records.trust))
+    found = records.context.once("drills", lambda: drills.read(records.store, records.trust))
     if not found:
         return failed(records, "no drill has restored its backups", _DRILL), {}
     verdict, text = judge.drill(found[-1], settings.objectives, None, records.now)

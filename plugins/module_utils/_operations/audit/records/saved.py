@@ -21,7 +21,7 @@ def find(records: Records, subject: str, check: str) -> Evidence | None:
     found = evidence.read(records.folder / "evidence", subject, check)
     if found is None:
         return None
-    uid = records.scene.once("uid", lambda: (records.client.get(NAMESPACE, None, "kube-system") or {"metadata": {}})["metadata"].get("uid"))
+    uid = records.context.once("uid", lambda: (records.client.get(NAMESPACE, None, "kube-system") or {"metadata": {}})["metadata"].get("uid"))
     fresh = -SKEW <= records.now - datetime.fromisoformat(found.at) <= FRESH
     return found if found.cluster == uid and (fresh or found.verdict != PASS) else None
 

@@ -52,7 +52,7 @@ def readiness(records: Records) -> Iterator[Fact]:
 def _delivered(records: Records, service: Service, text: str) -> tuple[Fact, bool]:
     """Check that the Secrets that were delivered for a service exist. Also tell whether it has any."""
     names = {one["secret"] for one in records.result("secrets").get("delivered", []) if one["service"] == service.name}
-    there = {one["metadata"]["name"] for one in records.scene.cluster.of("Secret", records.namespace)} if names else set()
+    there = {one["metadata"]["name"] for one in records.context.cluster.of("Secret", records.namespace)} if names else set()
     lost = ", ".join(sorted(names - there))
     return failed(service, f"its Secret {lost} is gone", _AGAIN) if lost else configured(service, text), bool(names)
 
@@ -112,7 +112,7 @@ def gateway(records: Records) -> Iterator[Fact]:
         text = f"{', '.join(open_) or 'its services'} ask for no login, and Slipway does not read the rate limits of your own gateway"
         yield unknown(records, text, "limit the rate at the gateway and attest that, or set metadata.slipway.login in each score.yaml")
     elif made.get("provider") == "local":
-        files = [one.get("data") or {} for one in records.scene.cluster.of("ConfigMap", made["namespace"]) if one["metadata"]["name"] == "gateway"]
+        files = [one.get("data") or {} for one in records.context.cluster.of("ConfigMap", made["namespace"]) if one["metadata"]["name"] == "gateway"]
         if any("rateLimit" in each.get("entrypoints.yml", "") for each in files):
             yield configured(records, "the gateway routes by host and path, and limits the rate of each client")
         else:
@@ -128,7 +128,7 @@ def sign_on(records: Records) -> Iterator[Fact]:
     if not groups:
         yield unknown(records, "only IAM roles have access", fix) if records.result("eks") else failed(records, "only its kubeconfig has access", fix)
         return
-    cluster = records.scene.cluster
+    cluster = records.context.cluster
     bindings = [*cluster.everywhere("ClusterRoleBinding"), *cluster.everywhere("RoleBinding")]
     bound = {each["name"] for one in bindings for each in one.get("subjects") or () if each["kind"] == "Group"}
     unbound = [group for group in groups if (login.get("prefix") or PREFIX) + group not in bound]

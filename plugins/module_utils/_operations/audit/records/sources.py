@@ -59,9 +59,9 @@ class Stored:
 
 
 class Records:
-    def __init__(self, scene: AuditContext) -> None:
-        self.scene, self.given, self.site = scene, scene.environment, scene.environment["site"]
-        self.client, self.now = scene.cluster.client, scene.now
+    def __init__(self, context: AuditContext) -> None:
+        self.context, self.given, self.site = context, context.environment, context.environment["site"]
+        self.client, self.now = context.cluster.client, context.now
         self.namespace: str = self.site["services_namespace"]
         self.name: str = self.site["state"]["environment"]
         self.folder = Path(self.given["state_dir"])
@@ -109,7 +109,7 @@ class Records:
     @cached_property
     def services(self) -> list[Service]:
         """The services of the inventory that the cluster has."""
-        cluster, scores = self.scene.cluster, self.given["services"]
+        cluster, scores = self.context.cluster, self.given["services"]
         named = {one["metadata"]["name"]: one for one in cluster.of("Deployment", self.namespace)}
         wanted = primaries.serving((one for name, one in named.items() if name in scores), named.get)
         return [Service(name, scores[name], live) for name, live in sorted(running.services(wanted, cluster.of("Pod", self.namespace)).items())]
@@ -141,7 +141,7 @@ class Records:
 
     @cached_property
     def _stored(self) -> dict[str, Stored | SlipwayError]:
-        pods = self.scene.cluster.of("Pod", self.namespace)
+        pods = self.context.cluster.of("Pod", self.namespace)
         images = {service.image for service in self.services} | {each["image"] for pod in pods for each in pod["spec"]["containers"]}
         ours = sorted(filter(self.is_ours, images))
         with access.Registries(self.access) as connect:
@@ -165,4 +165,4 @@ def _read(connect: access.Connect, trust: Trust, image: str) -> Stored | Slipway
 
 def judge(facts: Callable[[Records], Iterable[Fact]]) -> Callable[[AuditContext], Iterable[Fact]]:
     """Return a judge that has nothing to say without an inventory."""
-    return lambda scene: facts(scene.once("records", partial(Records, scene))) if scene.environment else ()
+    return lambda context: facts(context.once("records", partial(Records, context))) if context.environment else ()
