@@ -108,7 +108,7 @@ class Team:
     def rollout(self, word=None, patience=0, **values):
         client = self.town.client()
         world = replace(self.town.world(client), refusals=partial(rejections.refusals, self.asked))
-        self.monkeypatch.setattr(task, "Client", lambda _transport: client)
+        self.monkeypatch.setattr(task.Client, "open", lambda _kubeconfig: client)
         self.monkeypatch.setattr(task, "_world", lambda *_: world)
         return task.rollout(self._options(word=word, by="", patience=patience, strategies=[]) | values, False, lambda _line: None)
 

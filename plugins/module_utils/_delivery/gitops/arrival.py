@@ -16,8 +16,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.clone import Clone
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
@@ -54,7 +54,7 @@ class SyncState:
     def read(cls, puller: Puller, folder: Path, recorded: Mapping[str, str], kubeconfig: Path) -> SyncState:
         state = cls(puller, folder, recorded, running.read({"kubeconfig": str(kubeconfig), "name": puller.target, "namespace": puller.target}))
         try:
-            state.pulled = Pulled.read(Client(connect(kubeconfig)), puller) if puller.controller == "flux" and kubeconfig.exists() else None
+            state.pulled = Pulled.read(Client.open(kubeconfig), puller) if puller.controller == "flux" and kubeconfig.exists() else None
         except Denied as error:
             state.notes.append(f"only the images are compared, because the state of Flux is unknown: {error.message}")
         state.notes += [_EARLY] if state.pulled and state.pulled.is_early else []
@@ -221,7 +221,7 @@ def _image(deployment: Object) -> str:
 
 
 def _version(deployment: Object) -> str:
-    return str(deployment["metadata"].get("labels", {}).get(running.VERSION) or _short(_image(deployment))) if deployment else ""
+    return str(deployment["metadata"].get("labels", {}).get(VERSION) or _short(_image(deployment))) if deployment else ""
 
 
 def _short(image: str) -> str:

@@ -15,7 +15,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import FLUX_TREE, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import arrange
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import FIRST, KEPT_BY_FLUX, THEN, Puller
 

@@ -10,13 +10,15 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, FLUX_OWNER, KUSTOMIZATION, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import FLUX_OWNER, JOB, KUSTOMIZATION, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, is_true
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.sync import REPOSITORY
 
-_MIGRATIONS = f"app.kubernetes.io/component=migration,{FLUX_OWNER}"
+_MIGRATIONS = f"{COMPONENT}=migration,{FLUX_OWNER}"
 _WAITS = ("DependencyNotReady", "HealthCheckCanceled")
 
 
@@ -36,7 +38,7 @@ class Pulled:
         if not (root := parts.get(flux.name(puller))) or (named := root["spec"]["sourceRef"])["kind"] != REPOSITORY.kind:
             return None
         source = client.get(REPOSITORY, named.get("namespace") or puller.flux_namespace, named["name"]) or {}
-        return cls(puller, parts, source, client.find(BUILT_IN["batch", "v1", "Job"], puller.target, _MIGRATIONS))
+        return cls(puller, parts, source, client.find(JOB, puller.target, _MIGRATIONS))
 
     @property
     def fetched(self) -> str:
@@ -70,7 +72,7 @@ class Pulled:
     def failed_migration(self, service: str) -> str:
         """Return the name of the service's Job, if it belongs to the fetched commit and has failed."""
         first = self.parts.get(self.chain(service)[-2], {}).get("status") or {}
-        jobs = [each for each in self.jobs if service_of(each) == service and _condition(each, "Failed").get("status") == "True"]
+        jobs = [each for each in self.jobs if service_of(each) == service and is_true(each, "Failed")]
         return jobs[0]["metadata"]["name"] if jobs and _commit(first.get("lastAttemptedRevision")) == self.fetched else ""
 
     def obstacle(self, service: str) -> tuple[Verdict, str]:
@@ -86,7 +88,7 @@ class Pulled:
             if part["spec"].get("suspend"):
                 return Verdict.NOT_YET, f"the Kustomization {name} is suspended"
             if problem := _problem(part):
-                waits = _condition(part, "Ready").get("reason") in _WAITS
+                waits = condition(part, "Ready").get("reason") in _WAITS
                 return Verdict.NOT_YET if waits else Verdict.BAD, f"the Kustomization {name} {'waits' if waits else 'failed'}: {problem}"
             return Verdict.NOT_YET, f"the Kustomization {name} is applying {self.fetched[:7]}"
         return Verdict.NOT_YET, f"Flux is applying {self.fetched[:7]}"
@@ -101,10 +103,6 @@ def _commit(revision: str | None) -> str:
     return (revision or "").rpartition(":")[2]
 
 
-def _condition(live: Object, kind: str) -> Object:
-    return next((each for each in (live.get("status") or {}).get("conditions") or () if each["type"] == kind), {})
-
-
 def _problem(live: Object) -> str:
-    ready = _condition(live, "Ready")
+    ready = condition(live, "Ready")
     return " ".join(str(ready.get("message")).split())[:400] if ready.get("status") == "False" else ""

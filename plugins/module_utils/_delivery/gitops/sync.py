@@ -9,16 +9,15 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ownership
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, labels, ownership
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, FLUX_TREE, HELM_RELEASE, KUSTOMIZATION, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import comparable, diff
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import FIRST, THEN, Puller
 
 REPOSITORY = Kind("source.toolkit.fluxcd.io", "v1", "GitRepository", "gitrepositories", True)
-_SECRET = BUILT_IN["", "v1", "Secret"]
 _FLUX = "kustomize-controller"
 _UNINSTALL_SECONDS = 300
 _HANDED_OVER = {*FIRST, *THEN} - {"Namespace", "ExternalSecret", "SecretStore"}  # roles go on to apply these
@@ -40,19 +39,19 @@ class Result:
 def point(client: Client, puller: Puller, login: Sequence[Object], check: bool) -> Result:
     """Apply the objects of flux.yaml and the Secret with the login."""
     wanted = [*({**each, "metadata": flux.metadata(puller, flux.name(puller))} for each in login), *flux.once(puller)]
-    kinds = [client.kind(each["apiVersion"], each["kind"]) for each in wanted]
-    if not all(kinds) or not client.get(BUILT_IN["", "v1", "Namespace"], None, puller.flux_namespace):
+    known = [client.kind(each["apiVersion"], each["kind"]) for each in wanted]
+    if not all(known) or not client.get(kinds.NAMESPACE, None, puller.flux_namespace):
         if check:  # the role charts would have installed it
             return Result([_title(each) for each in wanted])
         raise Missing(f"{client.host} has no Flux 2.1 or later in the namespace {puller.flux_namespace}: install it, or name its namespace in slipway_tree")
     if not puller.has_own_source and not client.get(REPOSITORY, puller.flux_namespace, puller.source):
         raise Missing(f"the GitRepository {puller.flux_namespace}/{puller.source} does not exist: correct slipway_tree.source, or set slipway_tree.repository")
     changed, diffs = [], []
-    for kind, manifest in zip(filter(None, kinds), wanted, strict=True):
+    for kind, manifest in zip(filter(None, known), wanted, strict=True):
         live = client.get(kind, puller.flux_namespace, manifest["metadata"]["name"])
         if live and ownership.settled(manifest, live, MANAGER):
             continue
-        if live and kind == KUSTOMIZATION and live["spec"]["prune"] and not check:
+        if live and kind == kinds.KUSTOMIZATION and live["spec"]["prune"] and not check:
             # An earlier flux.yaml has these, and an apply leaves what kubectl has set. Together, so that Flux never prunes by the new path.
             replaced = dict.fromkeys(("dependsOn", "patches", "wait")) | manifest["spec"]
             client.merge(kind, puller.flux_namespace, manifest["metadata"]["name"], {"spec": replaced})
@@ -65,21 +64,21 @@ def point(client: Client, puller: Puller, login: Sequence[Object], check: bool) 
 
 def leave(client: Client, puller: Puller, check: bool) -> Result:
     """Remove the tree's Kustomizations, its source and its HelmReleases. The workloads stay, because Flux prunes nothing for a suspended Kustomization."""
-    selector = f"{FLUX_TREE}={flux.name(puller)}"
-    own = client.find(KUSTOMIZATION, puller.flux_namespace, optional=True)
+    selector = f"{kinds.FLUX_TREE}={flux.name(puller)}"
+    own = client.find(kinds.KUSTOMIZATION, puller.flux_namespace, optional=True)
     roots = (flux.name(puller), flux.name(puller, "-first"))  # those of an earlier flux.yaml have no label
-    own = [each for each in own if each["metadata"]["name"] in roots or (each["metadata"].get("labels") or {}).get(FLUX_TREE) == flux.name(puller)]
+    own = [each for each in own if each["metadata"]["name"] in roots or labels.of(each).get(kinds.FLUX_TREE) == flux.name(puller)]
     own.sort(key=lambda each: each["metadata"]["name"] not in (*roots, flux.name(puller, "-parts")))
-    doomed = [(KUSTOMIZATION, each) for each in own]
-    for kind, namespace in ((HELM_RELEASE, None), (REPOSITORY, puller.flux_namespace), (_SECRET, puller.flux_namespace)):
+    doomed = [(kinds.KUSTOMIZATION, each) for each in own]
+    for kind, namespace in ((kinds.HELM_RELEASE, None), (REPOSITORY, puller.flux_namespace), (kinds.SECRET, puller.flux_namespace)):
         doomed += [(kind, each) for each in client.find(kind, namespace, selector, optional=True)]
     for each in [] if check else own:
-        client.merge(KUSTOMIZATION, puller.flux_namespace, each["metadata"]["name"], {"spec": {"suspend": True}})
+        client.merge(kinds.KUSTOMIZATION, puller.flux_namespace, each["metadata"]["name"], {"spec": {"suspend": True}})
     for kind, each in [] if check else doomed:
         client.delete(kind, each["metadata"]["namespace"], each["metadata"]["name"])
     # Flux needs a release's namespace to uninstall it. Without a working Flux, the removal of the namespace names what is left.
     end = client.clock() + _UNINSTALL_SECONDS
-    while not check and client.find(HELM_RELEASE, None, selector, optional=True) and client.clock() < end:
+    while not check and client.find(kinds.HELM_RELEASE, None, selector, optional=True) and client.clock() < end:
         client.sleep(2)
     return Result([_title(each) for _, each in doomed], list(_hand_over(client, puller.target, _FLUX, MANAGER, check)))
 

@@ -20,8 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
@@ -32,7 +32,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import carry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.folder import Change
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.deployment import VERSION
 
 _ENVIRONMENT = re.compile(r"\w[\w.-]*")
 _FLUX = "flux-system"
@@ -102,13 +101,13 @@ def flux_sync(params: dict[str, Any], check_mode: bool, progress: Progress, star
     if check_mode and not kubeconfig.exists():
         return sync.Result()
     if params["state"] == "absent":
-        return sync.leave(Client(connect(kubeconfig)), Puller.of(tree, environment, "", params["namespace"]), check_mode)
+        return sync.leave(Client.open(kubeconfig), Puller.of(tree, environment, "", params["namespace"]), check_mode)
     root = _root(started.folder, tree.get("path"), environment, tree.get("state_dir"))
     puller = Puller.of(tree, environment, _in_repository(root / environment), params["namespace"])
     if unreadable := login.unreadable(puller.login_files, started.folder):
         raise InvalidInput("; ".join(unreadable))
     files = [{"name": "login", "type": "Opaque", "key": key, "path": path} for key, path in login.paths(puller.login_files, started.folder).items()]
-    return sync.point(Client(connect(kubeconfig)), puller, read_secrets(files, puller.flux_namespace, False), check_mode)
+    return sync.point(Client.open(kubeconfig), puller, read_secrets(files, puller.flux_namespace, False), check_mode)
 
 
 def tree_info(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started, clock: Clock = Clock()) -> Arrived:  # noqa: B008  # it is frozen

@@ -15,18 +15,19 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ADMITTED, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 
-POLICY, BINDING = (BUILT_IN["admissionregistration.k8s.io", "v1", f"ValidatingAdmissionPolicy{end}"] for end in ("", "Binding"))
+POLICY, BINDING = kinds.BY_NAME["ValidatingAdmissionPolicy"], kinds.BY_NAME["ValidatingAdmissionPolicyBinding"]
 NOTHING = f"none.invalid/none@sha256:{'0' * 64}"
 """For a workload that never has a pod. Each policy admits it, and no image has this digest."""
 UNLISTED = f"none.invalid/unlisted@sha256:{'f' * 64}"
 _SET = "admission"
 _IMAGES = "slipway.platform/images"
-_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
 _REFUSED = " is not released in the namespace "
 _LONGEST = 100_000  # characters of an expression; with a longer one, the API server refuses every pod
 _RELOAD = 1.1  # seconds; each API server compiles changed policies once a second
@@ -70,9 +71,8 @@ def images_in(objects: Iterable[Object]) -> list[str]:
 
 def in_use(client: Client, namespace: str) -> list[str]:
     """Return the images with which controllers may start pods."""
-    kinds = [BUILT_IN["apps", "v1", kind] for kind in ("DaemonSet", "Deployment", "ReplicaSet", "StatefulSet")]
-    kinds += [BUILT_IN["batch", "v1", kind] for kind in ("CronJob", "Job")]
-    found = [each for objects in client.map(lambda kind: client.find(kind, namespace), kinds) for each in objects]
+    controllers = [kinds.DAEMON_SET, kinds.DEPLOYMENT, kinds.REPLICA_SET, kinds.STATEFUL_SET, kinds.CRON_JOB, kinds.JOB]
+    found = [each for objects in client.map(lambda kind: client.find(kind, namespace), controllers) for each in objects]
     owners = {each["metadata"]["uid"] for each in found}
     return images_in(each for each in found if not _has_ended(each, owners))
 
@@ -82,7 +82,7 @@ def _has_ended(live: Object, owners: Container[str]) -> bool:
     if any(each["kind"] == "Deployment" and each["uid"] not in owners for each in live["metadata"].get("ownerReferences") or ()):
         return True
     if live["kind"] == "Job":
-        return any(each["type"] in ("Complete", "Failed") and each["status"] == "True" for each in (live.get("status") or {}).get("conditions") or ())
+        return ready.has_ended(live)
     return bool(live["kind"] == "ReplicaSet" and not live["spec"].get("replicas"))
 
 
@@ -102,14 +102,14 @@ def manifests(namespace: str, environment: str, images: Sequence[str]) -> tuple[
     everything = {"matchPolicy": "Equivalent", "namespaceSelector": {}, "objectSelector": {}}
     policy = {
         "failurePolicy": "Fail",
-        "matchConstraints": everything | {"resourceRules": [rule | {"apiGroups": [group], "resources": kinds} for group, kinds in _KINDS.items()]},
+        "matchConstraints": everything | {"resourceRules": [rule | {"apiGroups": [group], "resources": names} for group, names in _KINDS.items()]},
         "matchConditions": [{"name": "in-earnest", "expression": _IN_EARNEST}],
         "variables": [{"name": word, "expression": text} for word, text in (("listed", keys), ("images", _OF_OBJECTS), ("refused", _NOT_LISTED))],
         "validations": [
             {"expression": "size(variables.refused) == 0", "messageExpression": f"string(variables.refused[0]) + {json.dumps(advice)}", "reason": "Forbidden"}
         ],
     }
-    here = everything | {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}}}
+    here = everything | {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: namespace}}}
     binding = {"policyName": name(namespace), "validationActions": ["Deny"], "matchResources": here}
     named = {"name": name(namespace)}
     return (
@@ -130,11 +130,10 @@ def refused(client: Client, namespace: str, images: Sequence[str]) -> str:
     """Return the first of these images that the policy refuses now, or "". This is a dry run, which needs rights only in the namespace."""
     labels = {"slipway.platform/probe": "admission"}
     pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": f"c{number}", "image": image} for number, image in enumerate(images)]}}
-    probe = {"apiVersion": _DEPLOYMENT.api_version, "kind": _DEPLOYMENT.kind, "metadata": {"name": "slipway-admission-probe", "namespace": namespace}}
+    spec = {"replicas": 0, "selector": {"matchLabels": labels}, "template": pod}
+    probe = kinds.DEPLOYMENT.manifest("slipway-admission-probe", namespace, spec=spec)
     try:
-        client.apply(
-            _DEPLOYMENT, probe | {"spec": {"replicas": 0, "selector": {"matchLabels": labels}, "template": pod}}, dry_run=True, manager="slipway-probe"
-        )
+        client.apply(kinds.DEPLOYMENT, probe, dry_run=True, manager="slipway-probe")
     except (Denied, InvalidInput, NotFound) as error:  # the rules of others may refuse it, too
         return next((image for image in images if f" {image}{_REFUSED}" in error.message), "")
     return ""
@@ -163,7 +162,7 @@ def write(client: Client, namespace: str, objects: Sequence[Object], gained: Seq
 
 def remove(client: Client, namespace: str, check: bool, progress: Progress) -> bool:
     """Remove the policy, and return whether there was one. A user who may not read policies needs no such right if there never was one."""
-    parent = (BUILT_IN["", "v1", "Secret"], namespace, ApplySet(_SET, namespace).parent_name)
+    parent = (kinds.SECRET, namespace, ApplySet(_SET, namespace).parent_name)
     try:
         found = [kind for kind in (BINDING, POLICY) if client.get(kind, None, name(namespace))]
     except Denied:

@@ -22,9 +22,9 @@ from functools import reduce
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, mesh, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD, Key, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import joining, refresh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
@@ -121,9 +121,8 @@ def _free_volumes(client: Client, request: plan.Request, gone: Iterable[Object],
     for old in gone:
         if old["kind"] == "Deployment" and (claims := taken & Needs((old,)).claims):
             progress(f"stopping {old['metadata']['name']}, because only one pod can use the volume {min(claims)}")
-            client.delete(BUILT_IN["apps", "v1", "Deployment"], request.namespace, old["metadata"]["name"])
-            labels = ",".join(f"{key}={value}" for key, value in old["spec"]["selector"]["matchLabels"].items())
-            while client.find(BUILT_IN["", "v1", "Pod"], request.namespace, labels=labels):
+            client.delete(DEPLOYMENT, request.namespace, old["metadata"]["name"])
+            while client.find(POD, request.namespace, labels=labels.matching(old["spec"]["selector"]["matchLabels"])):
                 if client.until is not None and client.clock() > client.until:
                     raise NotReady(f"the pods of {old['metadata']['name']} did not end in time, so they still hold the volume {min(claims)}; run this again")
                 client.sleep(1)

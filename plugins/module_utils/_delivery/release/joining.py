@@ -12,13 +12,12 @@ from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, mesh, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import refresh
 
-_POD = BUILT_IN["", "v1", "Pod"]
 _ENDING_SECONDS = 60.0
 """Time for which the next workload waits for the old pods of the last. A worker may take hours to end, and takes no requests."""
 
@@ -57,8 +56,8 @@ def obstacle(client: Client, request: plan.Request, progress: Progress) -> str:
 def _pods(client: Client, accounts: Collection[tuple[str, str]]) -> list[Object]:
     """Return the pods of these accounts that have a network, without migrations."""
     places = sorted({place for place, _ in accounts})
-    found = [pod for place in places for pod in client.find(_POD, place, fields="status.phase!=Succeeded,status.phase!=Failed")]
-    running = [pod for pod in found if pod["status"].get("podIP") and (pod["metadata"].get("labels") or {}).get("app.kubernetes.io/component") != "migration"]
+    found = [pod for place in places for pod in client.find(POD, place, fields="status.phase!=Succeeded,status.phase!=Failed")]
+    running = [pod for pod in found if pod["status"].get("podIP") and labels.of(pod).get(labels.COMPONENT) != "migration"]
     return [pod for pod in running if (pod["metadata"]["namespace"], pod["spec"].get("serviceAccountName")) in accounts]
 
 

@@ -13,17 +13,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import GATEWAY, NETWORK_POLICY, SECRET, SERVICE, Key, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import read as x509
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
 
-POLICY = BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
 HOSTNAMES = "slipway.platform/hostnames"
 """Annotation of a Gateway whose certificate is outside the cluster: the names in that certificate."""
-_SECRET, _SERVICE = BUILT_IN["", "v1", "Secret"], BUILT_IN["", "v1", "Service"]
-_GATEWAY = Kind("gateway.networking.k8s.io", "v1", "Gateway", "gateways", True)
 _IN_CLUSTER = re.compile(r"([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?")
 
 
@@ -43,7 +40,7 @@ def keeping(client: Client, request: plan.Request) -> tuple[plan.Request, list[d
     for manifest in request.manifests:
         namespace = manifest["metadata"].get("namespace") or request.namespace
         admits = manifest["kind"] == "NetworkPolicy" and "ingress" in manifest["spec"]
-        live = client.get(POLICY, namespace, manifest["metadata"]["name"]) if admits else None
+        live = client.get(NETWORK_POLICY, namespace, manifest["metadata"]["name"]) if admits else None
         leaving = needs.admitted(live) - needs.admitted(manifest) if live else set()
         needed = needs.read(client, (place for place, _ in leaving))
         staying = {(place, service) for place, service in leaving if service in needed[place].clients(namespace)}
@@ -92,7 +89,7 @@ def hostnames(client: Client, namespaces: Sequence[str], gateway_namespace: str,
 def _served(client: Client, namespace: str, only: Collection[str] = ()) -> set[str] | None:
     """Return the names in the certificates of a namespace's gateways, or ``only`` of these; None if they are unknown."""
     names: set[str] = set()
-    gateways = [each for each in client.find(_GATEWAY, namespace, optional=True) if not only or each["metadata"]["name"] in only]
+    gateways = [each for each in client.find(GATEWAY, namespace, optional=True) if not only or each["metadata"]["name"] in only]
     for gateway in gateways:
         noted = (gateway["metadata"].get("annotations") or {}).get(HOSTNAMES)
         references = [each for listener in gateway["spec"]["listeners"] for each in (listener.get("tls") or {}).get("certificateRefs") or ()]
@@ -100,7 +97,7 @@ def _served(client: Client, namespace: str, only: Collection[str] = ()) -> set[s
             return None
         names.update((noted or "").split())
         for reference in references:
-            names |= _certified(client.get(_SECRET, reference.get("namespace") or namespace, reference["name"]))
+            names |= _certified(client.get(SECRET, reference.get("namespace") or namespace, reference["name"]))
     return names if gateways else None
 
 
@@ -125,7 +122,7 @@ def charts(client: Client, namespaces: Sequence[str], leaving: Sequence[str]) ->
 
     def called(chart: str) -> bool:
         namespace, _, name = chart.partition("/")
-        found = [each["metadata"] for each in client.find(_SERVICE, namespace)]
+        found = [each["metadata"] for each in client.find(SERVICE, namespace)]
         own = [each["name"] for each in found if (each.get("annotations") or {}).get("meta.helm.sh/release-name") == name]
         return any(each.calls(service, namespace) for each in needed for service in own)
 
@@ -159,12 +156,12 @@ def refuse_lacking(client: Client, namespace: str, back: Revision, now: Revision
 
 def _lacking_bindings(client: Client, namespace: str, wanted: Needs, running: Needs) -> Iterator[str]:
     """Yield missing Secrets, and the servers that they name if these are gone or closed to the service."""
-    secrets = {(service, name): client.get(_SECRET, namespace, name) for service, name in sorted(wanted.uses - running.uses)}
+    secrets = {(service, name): client.get(SECRET, namespace, name) for service, name in sorted(wanted.uses - running.uses)}
     yield from (f"the Secret {name}" for (_, name), secret in secrets.items() if secret is None)
     for (service, _), secret in secrets.items():
         if host := _IN_CLUSTER.fullmatch(_entry(secret, "host")):
-            policy = client.get(POLICY, host[2], host[1])  # that of a server has the name of its Service
-            if client.get(_SERVICE, host[2], host[1]) is None:
+            policy = client.get(NETWORK_POLICY, host[2], host[1])  # that of a server has the name of its Service
+            if client.get(SERVICE, host[2], host[1]) is None:
                 yield f"the server {host[0]}"
             elif policy and service in wanted.clients(host[2]) and (namespace, service) not in needs.admitted(policy):
                 yield f"the access of {service} to {host[0]}"

@@ -13,12 +13,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, POD, Object
 
 ANNOTATION = "slipway.platform/files"
 PAUSE_SECONDS = 1.0
 """The kubelet hears of ConfigMaps and of pods over separate connections, and has to know the new content first."""
-_CONFIG_MAP, _POD = BUILT_IN["", "v1", "ConfigMap"], BUILT_IN["", "v1", "Pod"]
 
 
 def apply(client: Client, request: plan.Request, progress: Progress, planned: plan.Plan | None = None) -> engine.Result:
@@ -40,7 +39,7 @@ def apply(client: Client, request: plan.Request, progress: Progress, planned: pl
 
 
 def _annotate(client: Client, namespace: str, names: set[str]) -> None:
-    found = client.map(lambda name: client.get(_CONFIG_MAP, namespace, name), sorted(names))
+    found = client.map(lambda name: client.get(CONFIG_MAP, namespace, name), sorted(names))
     versions = {each["metadata"]["name"]: each["metadata"]["resourceVersion"] for each in found if each}
 
     def annotate(pod: Object) -> None:
@@ -49,11 +48,11 @@ def _annotate(client: Client, namespace: str, names: set[str]) -> None:
             return
         text = ",".join(f"{name}={versions[name]}" for name in mounted)
         try:
-            client.merge(_POD, namespace, pod["metadata"]["name"], {"metadata": {"annotations": {ANNOTATION: text}}})
+            client.merge(POD, namespace, pod["metadata"]["name"], {"metadata": {"annotations": {ANNOTATION: text}}})
         except NotFound:
             return  # it ended meanwhile
 
-    client.map(annotate, client.find(_POD, namespace))
+    client.map(annotate, client.find(POD, namespace))
 
 
 def _mounted(pod: Object) -> set[str]:

@@ -10,16 +10,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, primaries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, FLUX_OWNER, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, FLUX_OWNER, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
-VERSION = "app.kubernetes.io/version"
-_DEPLOYMENT, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["", "v1", "Pod"]
+VERSION = labels.VERSION
 
 
 @dataclass(frozen=True)
@@ -43,7 +41,7 @@ def read(params: Mapping[str, Any]) -> Running:
     """Run ``release_info``; ``params`` are its options. A cluster that does not exist runs nothing."""
     params = plain(dict(params), "options")
     try:
-        client = Client(connect(Path(params["kubeconfig"])))
+        client = Client.open(params["kubeconfig"])
     except InvalidInput:
         if Path(params["kubeconfig"]).exists():
             raise
@@ -51,11 +49,11 @@ def read(params: Mapping[str, Any]) -> Running:
     namespace, name = params["namespace"], params["name"]
     revisions = history.read(client, namespace, name)
     now = history.current(revisions)
-    deployments = client.find(_DEPLOYMENT, namespace, labels=ApplySet(name, namespace).selector)
+    deployments = client.find(DEPLOYMENT, namespace, labels=ApplySet(name, namespace).selector)
     if now:  # without the new versions of a rollout, which run beside those of the release; Flux adds services that no revision has
         released = {m["metadata"]["name"] for m in now.manifests if m["kind"] == "Deployment"}
         deployments = [d for d in deployments if d["metadata"]["name"] in released or FLUX_OWNER in d["metadata"]["labels"]]
-    pods = client.find(_POD, namespace) if deployments else []
+    pods = client.find(POD, namespace) if deployments else []
     listed = [{"revision": r.number, "status": r.status, "created": r.created, "restores": r.restores, "author": r.author} for r in revisions]
     serving = primaries.serving(deployments, primaries.lookup(client, namespace))
     found = services(serving, pods)
@@ -82,7 +80,7 @@ def services(deployments: Iterable[Object], pods: Iterable[Object]) -> dict[str,
 
 def images(deployments: Iterable[Object]) -> dict[str, dict[str, str]]:
     """Return the images for a release that keeps these versions. A Deployment without a version is left out, because its score.yaml names the image."""
-    versions = {d["metadata"]["name"]: (_container(d)["image"], (d["metadata"].get("labels") or {}).get(VERSION)) for d in deployments}
+    versions = {d["metadata"]["name"]: (_container(d)["image"], labels.of(d).get(labels.VERSION)) for d in deployments}
     return {name: {"reference": image, "tag": version} for name, (image, version) in versions.items() if version}
 
 
@@ -120,4 +118,4 @@ def _digest(reference: str) -> str:
 
 def _selected(pod: Object, deployment: Object) -> bool:
     wanted = (deployment["spec"]["selector"].get("matchLabels") or {}).items()
-    return wanted <= (pod["metadata"].get("labels") or {}).items()
+    return wanted <= labels.of(pod).items()

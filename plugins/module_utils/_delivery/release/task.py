@@ -15,7 +15,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import removal
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import Result, apply, apply_to_nothing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, load, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
@@ -37,7 +36,7 @@ def k8s_apply(params: Mapping[str, Any], check: bool, progress: Progress) -> Res
     request = _request(params, read_manifests(params["definitions"], params["src"]) + secrets, check)
     if check and not Path(params["kubeconfig"]).exists():
         return apply_to_nothing(request)
-    client = Client(connect(Path(params["kubeconfig"])))
+    client = Client.open(params["kubeconfig"])
     if not params.get("keep_needed"):
         return apply(client, request, progress)
     request, kept = provided.keeping(client, request)
@@ -50,7 +49,7 @@ def release(params: Mapping[str, Any], check: bool, progress: Progress) -> relea
     if check and not Path(params["kubeconfig"]).exists():
         return releases.nothing(request)
     with releases.advising(params.get("way_back")):
-        return releases.release(Client(connect(Path(params["kubeconfig"]))), request, progress)
+        return releases.release(Client.open(params["kubeconfig"]), request, progress)
 
 
 def release_request(params: Mapping[str, Any], check: bool) -> releases.Request:
@@ -66,7 +65,7 @@ apply_task, release_task = k8s_apply, release  # older names, which programs out
 def k8s_absent(params: dict[str, Any], check_mode: bool, progress: Progress) -> removal.Result:
     namespaces, cluster_sets = tuple(map(str, params["namespaces"])), tuple(map(str, params["cluster_sets"]))
     request = removal.Request(namespaces, params["everything"], cluster_sets, params["timeout"], check_mode)
-    return removal.remove(Client(connect(Path(params["kubeconfig"]))), request, progress)
+    return removal.remove(Client.open(params["kubeconfig"]), request, progress)
 
 
 def release_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> running.Running:
@@ -77,7 +76,7 @@ def release_needs_info(params: dict[str, Any], check_mode: bool, progress: Progr
     params = plain(params, "options")
     if not Path(params["kubeconfig"]).exists():
         return provided.Kept([], [])
-    client, namespaces, gateway = Client(connect(Path(params["kubeconfig"]))), params["namespaces"], params["gateway_namespace"]
+    client, namespaces, gateway = Client.open(params["kubeconfig"]), params["namespaces"], params["gateway_namespace"]
     hostnames = provided.hostnames(client, namespaces, gateway, params["hostnames"]) if gateway else []
     mesh = bool(params.get("mesh")) and provided.mesh_needed(client, namespaces)
     return provided.Kept(hostnames, provided.charts(client, namespaces, params["charts"]), mesh=mesh)

@@ -12,8 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import plan, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import DEPLOYMENT
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import migration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import changed_services, image_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.run import World

@@ -16,13 +16,13 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, service_in, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import sticky
 
 HEADER = "Slipway-Version"
 """A request with this header, or a cookie of that name, and the value ``next`` gets the new version."""
 NEXT = "next"
-COMPONENT = "app.kubernetes.io/component"
 SERVICE, _MIGRATION = "service", "migration"
 _LONGEST = 63 - len(f"-{NEXT}")
 _DOUBLED = ("Deployment", "Service", "NetworkPolicy", "PeerAuthentication")

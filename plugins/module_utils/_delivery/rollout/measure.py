@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import process_of, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import ended_with_its_node
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import queries
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.counts import Counts, total

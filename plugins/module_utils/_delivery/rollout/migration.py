@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import sql
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
@@ -68,11 +68,11 @@ def _planning(job: Object, command: Sequence[str]) -> Object:
 def _output(client: Client, request: plan.Request, job: Object, needed: Sequence[Object], progress: Progress) -> bytes:
     """Run the Job, and remove all that it added. They are members of the release's set, so the next release prunes those of a killed run."""
     name, namespace = job["metadata"]["name"], request.namespace
-    kinds = {m["kind"]: BUILT_IN[*split_api_version(m["apiVersion"]), m["kind"]] for m in (job, *needed)}
+    kinds = {m["kind"]: kind_of(m) for m in (job, *needed)}
     missing = [m for m in needed if client.get(kinds[m["kind"]], namespace, m["metadata"]["name"]) is None]
     try:
         engine.apply(client, replace(request, manifests=(*missing, job), prune=False), progress)
-        pods = client.find(BUILT_IN["", "v1", "Pod"], namespace, f"batch.kubernetes.io/job-name={name}", "status.phase=Succeeded")
+        pods = client.find(POD, namespace, f"batch.kubernetes.io/job-name={name}", "status.phase=Succeeded")
         if not pods:
             raise NotFound(f"the pod of Job {namespace}/{name} was removed before its output was read: run this again")
         pod = max(pods, key=lambda pod: pod["metadata"]["creationTimestamp"])

@@ -20,14 +20,15 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, plan
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import DEPLOYMENT, POD, Cluster
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Refusals, gaining
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.release import runnable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import measure, migration, others, smoke, sticky
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import COMPONENT, NEXT, SERVICE, Share, image_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import NEXT, SERVICE, Share, image_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.counts import SLOW
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.judge import BAD, GOOD, HOLD, SUSPECT, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.records import Records
@@ -415,7 +416,7 @@ class Rollout:
     def _pods(self, strategy: Strategy, old: bool = False) -> list[Object]:
         """Return the pods of the new version, or of the old one."""
         component = NEXT if strategy.beside and not old else SERVICE
-        found = self._client.find(POD, self._request.namespace, f"{parts.NAME}={strategy.service},{COMPONENT}={component}")
+        found = self._client.find(POD, self._request.namespace, f"{NAME}={strategy.service},{COMPONENT}={component}")
         return [pod for pod in found if not pod["metadata"].get("deletionTimestamp") and (pod.get("status") or {}).get("phase") not in _ENDED]
 
     # -- facts

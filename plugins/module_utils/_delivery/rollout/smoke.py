@@ -12,7 +12,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Request, Smoke
 

@@ -22,7 +22,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.loa
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, migrations, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
@@ -83,7 +82,7 @@ def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resu
     kubeconfig = Path(params["kubeconfig"])
     if check and not kubeconfig.exists():
         return replace(_plain(releases.nothing(request)), sent=_sent((), request.apply.manifests))
-    client = Client(connect(kubeconfig))
+    client = Client.open(kubeconfig)
     wanted, only = request.apply, params.get("only") or []
     place = (client, wanted.namespace, wanted.name)
     revisions = history.read(*place)

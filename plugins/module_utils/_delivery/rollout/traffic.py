@@ -12,7 +12,8 @@ from typing import Any, Protocol
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import ENDPOINT_SLICE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import ENDPOINT_SLICE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import SERVICE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import queries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.queries import GATEWAY, GATEWAY_SECONDS
@@ -158,7 +159,7 @@ class LoadBalancer:
         return self._read[key]
 
     def _find(self, backend: str) -> list[str]:
-        slices = self._client.find(ENDPOINT_SLICE, self._namespace, f"kubernetes.io/service-name={backend}")
+        slices = self._client.find(ENDPOINT_SLICE, self._namespace, f"{SERVICE_NAME}={backend}")
         pods = {address for each in slices for endpoint in each.get("endpoints") or [] for address in endpoint["addresses"]}
         return target_groups(self._aws, self._arn, pods)
 

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID, share
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import quantity
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, short_name
@@ -40,9 +40,9 @@ def existing(where: Mapping[str, Any] | None, namespace: str, workloads: Sequenc
 
 def _in_cluster(kubeconfig: Path, namespace: str) -> list[Manifest]:
     # Loading Kubernetes' client takes longer than rendering 50 services, and few renderings need it.
-    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import client, connect
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import client
 
-    return client.Client(connect.connect(kubeconfig)).find(BUILT_IN["", "v1", KIND], namespace)
+    return client.Client.open(kubeconfig).find(CLAIM, namespace)
 
 
 def assign(found: Sequence[Context], there: Existing) -> tuple[list[Context], list[str]]:

@@ -12,7 +12,7 @@ from functools import cached_property
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PROCESS
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, INSTANCE, MANAGED, NAME, PART_OF, PROCESS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference as ImageReference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Binding, Gateway, Image, Service, Settings, Telemetry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import Reference, Template, parse
@@ -107,7 +107,7 @@ class Context:
 
     def labels(self, component: str | None = None) -> dict[str, str]:
         """Kubernetes' recommended labels, without the version."""
-        return {**self.selector(component), "app.kubernetes.io/managed-by": "slipway", "app.kubernetes.io/part-of": self.settings.part_of}
+        return {**self.selector(component), MANAGED: "slipway", PART_OF: self.settings.part_of}
 
     @property
     def origin(self) -> str:
@@ -337,8 +337,7 @@ class Context:
 
 
 def selector(name: str, component: str | None = "service") -> dict[str, str]:
-    base = {"app.kubernetes.io/instance": name, "app.kubernetes.io/name": name}
-    return base | ({"app.kubernetes.io/component": component} if component else {})
+    return {INSTANCE: name, NAME: name} | ({COMPONENT: component} if component else {})
 
 
 def digest(value: Any, length: int = 8) -> str:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, login, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
@@ -18,7 +19,6 @@ MIN_READY_SECONDS = 1
 SETTLE_SECONDS = 15
 PROGRESS_SECONDS = 300
 REVISIONS = 3
-VERSION = "app.kubernetes.io/version"
 
 
 def service_account(context: Context) -> Manifest:

@@ -17,14 +17,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Kind
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, INSTANCE, NAME, NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Manifest, digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.network import NAMESPACE_LABEL
 
 _OF_ZTUNNEL = (15001, 15006, mesh.TUNNEL, 15053)
 """Ports at which Istio listens inside each pod."""
 _TUNNEL = {"port": mesh.TUNNEL, "protocol": "TCP"}
 _PLAIN: Manifest = {"notPrincipals": ["*"]}
-_COMPONENT, _INSTANCE = "app.kubernetes.io/component", "app.kubernetes.io/instance"
 
 
 @dataclass(frozen=True)
@@ -82,8 +81,8 @@ def _sources(rule: Manifest, namespace: str, wanted: Mesh) -> Iterator[Manifest]
 
 def _namespaces(selector: Manifest) -> list[str]:
     """Return the namespaces that a selector names. OpenShift's router is known only by a label."""
-    named = selector.get("matchLabels", {}).get(NAMESPACE_LABEL)
-    return [named] if named else [name for each in selector.get("matchExpressions", ()) if each["key"] == NAMESPACE_LABEL for name in each["values"]]
+    named = selector.get("matchLabels", {}).get(NAMESPACE_NAME)
+    return [named] if named else [name for each in selector.get("matchExpressions", ()) if each["key"] == NAMESPACE_NAME for name in each["values"]]
 
 
 def _policies(network: Manifest, namespace: str, wanted: Mesh) -> Iterator[Manifest]:
@@ -92,14 +91,14 @@ def _policies(network: Manifest, namespace: str, wanted: Mesh) -> Iterator[Manif
     Like the rule, such a policy is part of the caller's release. Its name has a hash, so that it stays until no pod of the old version needs it.
     """
     service, pods, labels = parts.service_of(network), network["spec"]["podSelector"]["matchLabels"], network["metadata"]["labels"]
-    both_versions = {key: value for key, value in pods.items() if key != _COMPONENT}
+    both_versions = {key: value for key, value in pods.items() if key != COMPONENT}
     plain: set[str] = set()
     for rule in filter(_tcp, network["spec"].get("ingress", ())):
         sources, caller = list(_sources(rule, namespace, wanted)), parts.service_in(rule["from"][0])
         allowed = {"from": [{"source": source} for source in sources], "to": [{"operation": {"ports": _tcp(rule)}}]}
         spec = {"action": "ALLOW", "rules": [allowed], "selector": {"matchLabels": both_versions}}
         name = f"{service}-from-{caller or next(iter(_namespaces(rule['from'][0].get('namespaceSelector', {}))), 'outside')}-{digest(spec)}"
-        yield _made(mesh.AUTHORIZATION, name, namespace, labels | dict.fromkeys((parts.NAME, _INSTANCE), caller or service), spec)
+        yield _made(mesh.AUTHORIZATION, name, namespace, labels | dict.fromkeys((NAME, INSTANCE), caller or service), spec)
         plain.update(_tcp(rule) if any("notPrincipals" in source for source in sources) else ())
     if plain:  # without a mode of its own, the other ports follow the gate
         spec = {"portLevelMtls": {port: {"mode": "PERMISSIVE"} for port in sorted(plain)}, "selector": {"matchLabels": dict(pods)}}

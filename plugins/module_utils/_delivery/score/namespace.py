@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ENVIRONMENT, MANAGED, PART_OF
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import network, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Settings
@@ -20,8 +21,8 @@ def definitions(settings: Settings, balanced: bool) -> list[Manifest]:
     ``balanced``: whether a load balancer outside the cluster sends requests to some of the pods.
     """
     labels = {
-        "app.kubernetes.io/managed-by": "slipway",
-        "app.kubernetes.io/part-of": settings.part_of,
+        MANAGED: "slipway",
+        PART_OF: settings.part_of,
     }
     found = [_namespace(settings, labels | (BALANCED if balanced else {})), _limit_range(settings, labels)]
     if settings.quota:
@@ -36,7 +37,7 @@ def _metadata(name: str, settings: Settings, labels: dict[str, str]) -> Manifest
 
 def _namespace(settings: Settings, labels: dict[str, str]) -> Manifest:
     security = {f"pod-security.kubernetes.io/{mode}": PROFILE for mode in ("audit", "enforce", "warn")}
-    environment = {"slipway.platform/environment": settings.environment}
+    environment = {ENVIRONMENT: settings.environment}
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": settings.namespace, "labels": {**labels, **security, **environment}}}
 
 

@@ -7,17 +7,17 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import login, outside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, selector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Binding, Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT, Resource
 
-NAMESPACE_LABEL = "kubernetes.io/metadata.name"
 METRICS_PORT = "metrics"
 """Name of the port in score.yaml that serves a service's own metrics."""
 ROUTER_LABEL = "policy-group.network.openshift.io/ingress"
 """Label of the namespace from which OpenShift's router sends requests, also if it uses the nodes' own network (release notes of OpenShift 4.7)."""
-_DNS_PODS: Manifest = {"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: "kube-system"}}, "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}
+_DNS_PODS: Manifest = {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: "kube-system"}}, "podSelector": {"matchLabels": {"k8s-app": "kube-dns"}}}
 
 
 def default_deny(namespace: str, labels: dict[str, str]) -> Manifest:
@@ -73,7 +73,7 @@ def _ingress(context: Context) -> list[Manifest]:
             rules.append({"from": [{"podSelector": {"matchLabels": labels}}], "ports": [_port(*port) for port in sorted(called)]})
     metrics = next((port for port in context.workload.ports if port.name == METRICS_PORT), None)
     if metrics and context.settings.scrape_namespaces:
-        names = {"key": NAMESPACE_LABEL, "operator": "In", "values": list(context.settings.scrape_namespaces)}
+        names = {"key": NAMESPACE_NAME, "operator": "In", "values": list(context.settings.scrape_namespaces)}
         rules.append({"from": [{"namespaceSelector": {"matchExpressions": [names]}}], "ports": [_port(metrics.target, metrics.protocol)]})
     return rules
 
@@ -89,7 +89,7 @@ def _from_gateway(gateway: Gateway) -> list[Manifest]:
 
 def _pods(namespace: str, labels: Mapping[str, str]) -> Manifest:
     """Return the pods with these labels, or without labels all pods of the namespace."""
-    peer: Manifest = {"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: namespace}}}
+    peer: Manifest = {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: namespace}}}
     return peer | ({"podSelector": {"matchLabels": dict(labels)}} if labels else {})
 
 
@@ -121,7 +121,7 @@ def _dns(addresses: Sequence[str]) -> Manifest:
 
 def _dns_of_openshift() -> Manifest:
     """Permit OpenShift's DNS pods. They listen on port 5353, which is the one that counts behind their Service."""
-    peer = {"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: "openshift-dns"}}}
+    peer = {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: "openshift-dns"}}}
     return {"ports": [_port(5353, "UDP"), _port(5353, "TCP")], "to": [peer]}
 
 

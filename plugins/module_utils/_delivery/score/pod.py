@@ -7,6 +7,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import HOSTNAME, ZONE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED, RESTRICTED_CONTAINER, RESTRICTED_POD
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import TEMPORARY_SIZE, TEMPORARY_VOLUME, VOLUME_PREFIX
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, disk, login, probes, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
@@ -21,7 +23,7 @@ LIVENESS = {"periodSeconds": 10, "timeoutSeconds": 3, "failureThreshold": 3}
 STARTUP = {"periodSeconds": 1, "timeoutSeconds": 2, "failureThreshold": 60}
 MARGIN_SECONDS = 5
 VOLUME_SIZE = "1Gi"
-SECURITY = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}, "readOnlyRootFilesystem": True}
+SECURITY = RESTRICTED_CONTAINER
 
 
 def spec(context: Context, configurations: Mapping[str, Configuration]) -> Manifest:
@@ -74,10 +76,9 @@ def requests(context: Context) -> dict[str, Any]:
 
 def common(context: Context) -> Manifest:
     """Return the settings that the service's pods share with those of its migration."""
-    security = {**_user(context), "fsGroupChangePolicy": "OnRootMismatch", "runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}}
+    security = {**_user(context), "fsGroupChangePolicy": "OnRootMismatch", **RESTRICTED_POD}
     return {
-        "automountServiceAccountToken": False,
-        "enableServiceLinks": False,
+        **ISOLATED,
         **({"imagePullSecrets": [{"name": context.settings.pull_secret}]} if context.settings.pull_secret else {}),
         "securityContext": dict(sorted(security.items())),
         "serviceAccountName": context.name,
@@ -249,5 +250,5 @@ def _spread(context: Context) -> list[dict[str, Any]]:
             "topologyKey": key,
             **rule,
         }
-        for key, rule in (("topology.kubernetes.io/zone", zones), ("kubernetes.io/hostname", {"whenUnsatisfiable": "ScheduleAnyway"}))
+        for key, rule in ((ZONE, zones), (HOSTNAME, {"whenUnsatisfiable": "ScheduleAnyway"}))
     ]

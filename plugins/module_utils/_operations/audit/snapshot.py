@@ -14,11 +14,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import listing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import KINDS, Workload, workloads
 
 T = TypeVar("T")
-_BY_NAME = {kind.kind: kind for kind in BUILT_IN.values()}
 
 
 class Unread(SlipwayError):
@@ -61,7 +60,7 @@ class Snapshot:
         """Return a namespace, which its users may often read although they may not list all. It is empty if it does not exist. Raise ``Unread``."""
         if name not in self._namespaces:
             try:
-                self._namespaces[name] = self.client.get(_BY_NAME["Namespace"], None, name) or {}
+                self._namespaces[name] = self.client.get(BY_NAME["Namespace"], None, name) or {}
             except Denied:
                 self._namespaces[name] = {"denied": True}
         if "denied" in self._namespaces[name]:
@@ -96,7 +95,7 @@ class Snapshot:
     def _kind(self, name: str) -> Kind | None:
         kind, _, group = name.partition(".")
         if not group:
-            return _BY_NAME[kind]
+            return BY_NAME[kind]
         return next((found for version in self.groups.get(group, []) if (found := self.client.kind(f"{group}/{version}", kind))), None)
 
     def _list(self, name: str, namespace: str) -> list[Object]:

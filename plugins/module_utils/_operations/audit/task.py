@@ -18,7 +18,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.html.page i
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kubeconfig
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options as signing
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import page, people, result, run, scope
@@ -41,7 +40,7 @@ def audit(params: dict[str, Any], check_mode: bool, progress: Progress) -> resul
     now, path = utc_now(), Path(params["kubeconfig"])
     given = people.read(Path(params["answers"]), params["name"], now.date()) if params["answers"] else people.People()
     probes = _probes(params["probes"], bool(params["environment"]))
-    client = Client(connect(path, context=params["context"]))
+    client = Client.open(path, context=params["context"])
     cluster = Snapshot(client)
     _ = cluster.groups  # a server that does not answer, or does not know the user, is an error
     namespaces, warnings = scope.namespaces(cluster, params["namespaces"], kubeconfig.namespace(path, params["context"]))

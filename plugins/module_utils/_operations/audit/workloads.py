@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import has_ended
 
 KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet", "Pod")
 
@@ -100,7 +101,7 @@ def owner(one: Object) -> tuple[str, str]:
 
 def _over(one: Object) -> bool:
     status = dig(one, "status")
-    ended = any(each["type"] in ("Complete", "Failed") and each["status"] == "True" for each in status.get("conditions") or [])
+    ended = one["kind"] == "Job" and has_ended(one)
     replaced = one["kind"] == "ReplicaSet" and owner(one)[0] and dig(one, "spec").get("replicas") == 0
     replaced = replaced or (primaries.is_target(one) and dig(one, "spec").get("replicas") == 0)  # Flagger's copy serves
-    return bool(one["metadata"].get("deletionTimestamp") or status.get("phase") in ("Succeeded", "Failed") or (one["kind"] == "Job" and ended) or replaced)
+    return bool(one["metadata"].get("deletionTimestamp") or status.get("phase") in ("Succeeded", "Failed") or ended or replaced)

@@ -14,14 +14,13 @@ from statistics import fmean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import listing, primaries, schedule, values
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NEXT, selector
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import process_of, service_of
 
 RESOURCES = ("cpu", "memory")
 WEB, JOB = "service", "cron"
 _COMPONENTS = (WEB, NEXT, "process", JOB)
-_KINDS = {kind.kind: kind for kind in BUILT_IN.values()}
 _AHEAD, _MOST_RUNS = timedelta(days=365), 2000
 
 Amounts = Mapping[str, int]
@@ -103,10 +102,10 @@ def read(client: Client, namespace: str, now: datetime) -> Cluster:
     """Read the cluster. A person who may only read the namespace of the services still gets their workloads."""
 
     def own(kind: str, labels: str = selector("")) -> list[Object]:
-        return list(listing.each(client, _KINDS[kind], namespace, labels=labels))
+        return list(listing.each(client, BY_NAME[kind], namespace, labels=labels))
 
     def every(kind: str) -> Iterator[Object]:
-        return listing.each(client, _KINDS[kind])
+        return listing.each(client, BY_NAME[kind])
 
     pods, jobs, scalers = own("Pod"), own("Job"), own("HorizontalPodAutoscaler", "")
     deployments = primaries.serving(own("Deployment"), primaries.lookup(client, namespace))

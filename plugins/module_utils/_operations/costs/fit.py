@@ -9,13 +9,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ZONE
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import words
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.cluster import JOB, RESOURCES, Amounts, Node, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate import nodes as estimated
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate.line import total
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.prices import Priced
-
-_ZONE = "topology.kubernetes.io/zone"
 
 
 @dataclass(frozen=True)
@@ -36,7 +35,7 @@ def saving(priced: Priced, pods: Sequence[Pod], advised: Mapping[tuple[str, str,
         reason = "no service has pods" if priced.nodes else "the nodes can't be read"
         return Saving(None, None, f"It is unknown whether smaller requests would save a node: {reason}.")
     after = [replace(each, requests=advised.get(each.workload, each.requests)) if each.workload else each for each in before]
-    least = min(len({each.labels.get(_ZONE) for each in nodes}), max(Counter(each.workload for each in before if each.workload).values()))
+    least = min(len({each.labels.get(ZONE) for each in nodes}), max(Counter(each.workload for each in before if each.workload).values()))
     now, then = (max(least, _needed(nodes, each)) for each in (before, after))
     if now != then:
         return _other_number([priced.monthly[each.name] for each in nodes], now, then)

@@ -14,7 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import service_info
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.promql import PromQL
@@ -31,7 +30,7 @@ def cost_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> R
         raise InvalidInput(f"days: {params['days']} is not possible; write 1 to {MOST_DAYS}")
     own = prices.given(params["prices"])
     contexts = service_info.read(params["services"], params["namespace"], "localhost", Path(params["project_dir"]), params["resources"], params["released"])[0]
-    client, now = Client(connect(Path(params["kubeconfig"]))), utc_now()
+    client, now = Client.open(params["kubeconfig"]), utc_now()
     found = cluster.read(client, params["namespace"], now)
     result = report(
         params["environment"],

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import forward
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address, Server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import inputs, own_files, own_rules, pickup
@@ -123,7 +123,7 @@ def check(client: Client, stack: Stack, params: Mapping[str, Any]) -> Stack:
     picked = pickup.look(client, theirs, params["namespace"], None if params["prometheus"]["labels"] is None else stack.labels)
     obstacles, warnings = list(picked.obstacles), list(picked.warnings)
     folder = (params["grafana"] or {}).get("namespace")
-    if folder and client.get(BUILT_IN["", "v1", "Namespace"], None, folder) is None:
+    if folder and client.get(NAMESPACE, None, folder) is None:
         obstacles.append(f"observability_grafana.namespace is {folder}, which does not exist: write one that Grafana's sidecar watches")
     service = forward.service_of(stack.addresses["prometheus"]["url"])
     operated = picked.certain and service is not None and service.namespace == theirs

@@ -16,13 +16,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import buil
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.autoscalers import AUTOSCALER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import API_SERVICE, AUTOSCALER, DEPLOYMENT, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._images.go import programs
-
-_API_SERVICE, _STATEFUL_SET = BUILT_IN["apiregistration.k8s.io", "v1", "APIService"], BUILT_IN["apps", "v1", "StatefulSet"]
-_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
 
 
 @dataclass(frozen=True)
@@ -48,9 +44,9 @@ def wanted(cluster: Cluster, profile: str, *, autoscales: bool, compiled: bool, 
 
 def read(client: Client, namespace: str, watched: Sequence[str] = ()) -> Cluster:
     """Read the facts for ``wanted``. ``namespace``: that of the role observability. ``watched``: the only namespaces whose autoscalers count, if any."""
-    observed = client.get(_STATEFUL_SET, namespace, "metrics") is not None
+    observed = client.get(STATEFUL_SET, namespace, "metrics") is not None
     # An installation that is not complete has only its Deployment.
-    server = client.get(_API_SERVICE, None, "v1beta1.metrics.k8s.io") or client.get(_DEPLOYMENT, "kube-system", "metrics-server")
+    server = client.get(API_SERVICE, None, "v1beta1.metrics.k8s.io") or client.get(DEPLOYMENT, "kube-system", "metrics-server")
     if server is None:
         own = [each for each in client.find(AUTOSCALER) if not watched or each["metadata"]["namespace"] in watched]
         return Cluster(observed, "none", any(map(_needs_metrics, own)))

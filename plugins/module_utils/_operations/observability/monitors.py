@@ -12,12 +12,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, PART_OF
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.scrape import INTERVAL, LABEL_LIMIT
 
 Config = dict[str, Any]
 
 API = "monitoring.coreos.com/v1"
-OURS = {"app.kubernetes.io/part-of": "slipway", "app.kubernetes.io/component": "observability"}
+OURS = {PART_OF: "slipway", COMPONENT: "observability"}
 """Labels of the objects that Slipway writes for a team's Prometheus. Our own store has these jobs already."""
 
 

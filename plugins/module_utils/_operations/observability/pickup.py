@@ -13,7 +13,8 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import monitors
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.operator_objects import KINDS
@@ -41,7 +42,7 @@ def look(client: Client, theirs: str, ours: str, labels: Mapping[str, str] | Non
     try:
         found = client.find(kind) if kind else []
         own = [each for each in found if each["metadata"]["namespace"] == theirs]
-        empty = not own and not client.find(BUILT_IN["", "v1", "Pod"], theirs)
+        empty = not own and not client.find(POD, theirs)
     except Denied:
         found, own, empty = [], [], False
     if empty:
@@ -51,8 +52,8 @@ def look(client: Client, theirs: str, ours: str, labels: Mapping[str, str] | Non
     if not own:
         doubt = f"no Prometheus object can be read in the namespace {theirs}, so it is unknown whether anything evaluates the alerts"
         return Pickup(given, warnings=[f"{doubt}; look for the PrometheusRules of the namespace {ours} on its page of rules"])
-    live = client.get(BUILT_IN["", "v1", "Namespace"], None, ours) or {"metadata": {}}
-    of_namespace = {"kubernetes.io/metadata.name": ours, **(live["metadata"].get("labels") or {})}
+    live = client.get(NAMESPACE, None, ours) or {"metadata": {}}
+    of_namespace = {NAMESPACE_NAME: ours, **(live["metadata"].get("labels") or {})}
     return min((judge(each, of_namespace, labels) for each in own), key=lambda each: len(each.obstacles))
 
 
@@ -72,7 +73,7 @@ def _asked(selector: Object | None) -> Iterator[tuple[str, str]]:
 
 
 def _obstacles(spec: Object, of_namespace: Mapping[str, str], labels: Mapping[str, str]) -> Iterator[str]:
-    ours = of_namespace["kubernetes.io/metadata.name"]
+    ours = of_namespace[NAMESPACE_NAME]
     for kind, prefix in _SELECTORS.items():
         objects, places = spec.get(f"{prefix}Selector"), spec.get(f"{prefix}NamespaceSelector")
         if objects is None:

@@ -9,19 +9,19 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ENFORCE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import of as labels_of
 
 OWNER = "slipway.platform/observes"
 """Annotation of the namespaces: the environment, and the namespace of its services."""
 
-_NAMESPACE, _NODE, _CLAIM, _VOLUME = (BUILT_IN["", "v1", kind] for kind in ("Namespace", "Node", "PersistentVolumeClaim", "PersistentVolume"))
-_CLASS = BUILT_IN["storage.k8s.io", "v1", "StorageClass"]
-_WORKLOADS = (BUILT_IN["", "v1", "Pod"], BUILT_IN["batch", "v1", "CronJob"], *(BUILT_IN["apps", "v1", k] for k in ("Deployment", "StatefulSet", "DaemonSet")))
+_WORKLOADS = (kinds.POD, kinds.CRON_JOB, kinds.DEPLOYMENT, kinds.STATEFUL_SET, kinds.DAEMON_SET)
 _DEFAULT = ("storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class")
 _USUAL = "standard"
-_ENFORCE = "pod-security.kubernetes.io/enforce"
 _ARCHITECTURE = "kubernetes.io/arch"
 _PASSING = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/")
 """Taints by which Kubernetes marks a node that starts, or that is in trouble."""
@@ -79,11 +79,11 @@ class Placement:
 
 def read(client: Client, wanted: PlacementSpec) -> ClusterResources:
     """Read the facts for ``place``."""
-    namespaces = [live for name in wanted.levels if (live := client.get(_NAMESPACE, None, name))]
-    lists = client.map(lambda each: client.find(*each), [(kind, _name(live)) for live in namespaces for kind in (*_WORKLOADS, _CLAIM)])
-    classes = client.find(_CLASS) if wanted.stores else []
-    volumes = client.find(_VOLUME) if wanted.stores and wanted.storage_class not in ("", *map(_name, classes)) else []
-    return ClusterResources(namespaces, [live for each in lists for live in each], classes, volumes, client.find(_NODE))
+    namespaces = [live for name in wanted.levels if (live := client.get(kinds.NAMESPACE, None, name))]
+    lists = client.map(lambda each: client.find(*each), [(kind, _name(live)) for live in namespaces for kind in (*_WORKLOADS, kinds.CLAIM)])
+    classes = client.find(kinds.STORAGE_CLASS) if wanted.stores else []
+    volumes = client.find(kinds.VOLUME) if wanted.stores and wanted.storage_class not in ("", *map(_name, classes)) else []
+    return ClusterResources(namespaces, [live for each in lists for live in each], classes, volumes, client.find(kinds.NODE))
 
 
 def place(wanted: PlacementSpec, found: ClusterResources | None) -> Placement:
@@ -104,7 +104,7 @@ def place(wanted: PlacementSpec, found: ClusterResources | None) -> Placement:
 
 def _foreign(wanted: PlacementSpec, namespace: Object, inside: Sequence[Object]) -> str:
     """Return why a namespace can't be ours, or "". An administrator may have created an empty one for us."""
-    name, labels = _name(namespace), _labels(namespace)
+    name, labels = _name(namespace), labels_of(namespace)
     owner = (namespace["metadata"].get("annotations") or {}).get(OWNER)
     if owner and wanted.owner and owner != wanted.owner:
         return (
@@ -115,12 +115,12 @@ def _foreign(wanted: PlacementSpec, namespace: Object, inside: Sequence[Object])
     ours = ApplySet("observability", wanted.namespace).id
     if labels.get(PART_OF) == ours:
         return ""
-    workloads = [live for live in inside if live["metadata"]["namespace"] == name and live["kind"] != _CLAIM.kind]
-    others = sorted(f"{live['kind']} {_name(live)}" for live in workloads if _labels(live).get(PART_OF) != ours)
+    workloads = [live for live in inside if live["metadata"]["namespace"] == name and live["kind"] != kinds.CLAIM.kind]
+    others = sorted(f"{live['kind']} {_name(live)}" for live in workloads if labels_of(live).get(PART_OF) != ours)
     if others:
         return f"the namespace {name} is in use ({_some(others)}), and Slipway's network policies would cut its pods off: {_ANOTHER}"
-    if (level := labels.get(_ENFORCE, wanted.levels[name])) != wanted.levels[name]:
-        return f"the namespace {name} enforces Pod Security {level}, but Slipway sets {wanted.levels[name]}: remove its label {_ENFORCE}, or {_ANOTHER}"
+    if (level := labels.get(ENFORCE, wanted.levels[name])) != wanted.levels[name]:
+        return f"the namespace {name} enforces Pod Security {level}, but Slipway sets {wanted.levels[name]}: remove its label {ENFORCE}, or {_ANOTHER}"
     return ""
 
 
@@ -137,7 +137,7 @@ class _Store:
 def _store(wanted: PlacementSpec, found: ClusterResources, name: str) -> _Store:
     """Choose the class of a store. Kubernetes changes neither that of a StatefulSet nor that of a claim."""
     live = {(each["kind"], _name(each)): each["spec"] for each in found.inside if each["metadata"]["namespace"] == wanted.namespace}
-    running, claim = live.get(("StatefulSet", name)), live.get((_CLAIM.kind, f"data-{name}-0"))
+    running, claim = live.get(("StatefulSet", name)), live.get((kinds.CLAIM.kind, f"data-{name}-0"))
     named, fixed = wanted.storage_class, running["volumeClaimTemplates"][0]["spec"] if running else claim
     if fixed is None:
         return _new_store(wanted, found)
@@ -176,11 +176,11 @@ def _new_store(wanted: PlacementSpec, found: ClusterResources) -> _Store:
 def _no_node(wanted: PlacementSpec, nodes: Sequence[Object]) -> Iterator[str]:
     if wanted.grows or not nodes:
         return
-    runnable = [node for node in nodes if wanted.runnable.items() <= _labels(node).items()]
-    chosen = [node for node in runnable if wanted.node_selector.items() <= _labels(node).items()]
+    runnable = [node for node in nodes if wanted.runnable.items() <= labels_of(node).items()]
+    chosen = [node for node in runnable if wanted.node_selector.items() <= labels_of(node).items()]
     taints = [[taint for taint in (node.get("spec") or {}).get("taints") or () if _repels(taint, wanted.tolerations)] for node in chosen]
     if not runnable:
-        theirs = sorted({_platform(_labels(node)) for node in nodes})
+        theirs = sorted({_platform(labels_of(node)) for node in nodes})
         yield f"this machine builds images for {_platform(wanted.runnable)}, but the nodes are {_some(theirs)}: run Slipway on a machine like the nodes"
     elif not chosen:
         labels = ", ".join(f"{key}={value}" for key, value in wanted.node_selector.items())
@@ -203,7 +203,7 @@ def _repels(taint: Mapping[str, Any], tolerations: Sequence[Mapping[str, Any]]) 
 
 
 def _unread_nodes(wanted: PlacementSpec, nodes: Sequence[Object]) -> Iterator[str]:
-    if others := sorted(_name(node) for node in nodes if not wanted.runnable.items() <= _labels(node).items()):
+    if others := sorted(_name(node) for node in nodes if not wanted.runnable.items() <= labels_of(node).items()):
         yield f"the log agent runs only on {_platform(wanted.runnable)}, so logs of pods on these nodes are not collected: {_some(others)}"
 
 
@@ -213,10 +213,6 @@ def _platform(labels: Mapping[str, str]) -> str:
 
 def _name(live: Object) -> str:
     return str(live["metadata"]["name"])
-
-
-def _labels(live: Object) -> Mapping[str, str]:
-    return live["metadata"].get("labels") or {}
 
 
 def _some(texts: Sequence[str], most: int = 3) -> str:

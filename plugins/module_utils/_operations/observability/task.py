@@ -11,7 +11,6 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._images.go import toolchain
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import (
     boards,
@@ -119,7 +118,7 @@ def _of_objectives(monitored: inputs.MonitoredEnvironment) -> list[str]:
 
 def _client(params: dict[str, Any]) -> Client | None:
     """Return None if there is no cluster yet, as in check mode."""
-    return Client(connect(Path(params["kubeconfig"]))) if params["kubeconfig"] and Path(params["kubeconfig"]).exists() else None
+    return Client.open(params["kubeconfig"]) if params["kubeconfig"] and Path(params["kubeconfig"]).exists() else None
 
 
 def observability_cluster_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> placement.Placement:
@@ -222,7 +221,7 @@ class Autoscalers:
 
 def autoscaler_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Autoscalers:
     try:
-        blind = metrics_server.blind(Client(connect(Path(params["kubeconfig"]))), params["namespace"], metrics_server.scaled(params["services"]))
+        blind = metrics_server.blind(Client.open(params["kubeconfig"]), params["namespace"], metrics_server.scaled(params["services"]))
     except SlipwayError as error:
         return Autoscalers(None, [f"It is unknown whether autoscalers get metrics: {error.message}"])
     return Autoscalers(blind, [metrics_server.warning(blind, params["cluster_provider"], params["profile"])] if blind else [])

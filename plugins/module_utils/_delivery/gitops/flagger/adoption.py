@@ -18,17 +18,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME, PRIMARY, id_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, HTTP_ROUTE, SECRET, SERVICE, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME, OURS
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PRIMARY, id_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.consumers import secret_names
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.objects import UNTRACKED
 
-_DEPLOYMENT, _SERVICE, _SECRET = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["", "v1", "Service"], BUILT_IN["", "v1", "Secret"]
-_ROUTE = Kind("gateway.networking.k8s.io", "v1", "HTTPRoute", "httproutes", True)
-_OURS = "app.kubernetes.io/managed-by=slipway"
 _LEAVING = "slipway.platform/leaving"
 """Annotation of a Canary that a run has suspended, unlike one that a person has."""
 _LOCKS = ("kustomize.toolkit.fluxcd.io/reconcile", "helm.toolkit.fluxcd.io/driftDetection")
@@ -46,7 +43,7 @@ def before_commit(
     try:
         if not place.kubeconfig or not Path(place.kubeconfig).exists():
             raise Unreachable("this run does not change the cluster")
-        handover = _Handover(Client(connect(Path(place.kubeconfig))), namespace, manifests, progress)
+        handover = _Handover(Client.open(place.kubeconfig), namespace, manifests, progress)
         warnings = handover.check(place)
         if not check_mode:
             handover.prepare()
@@ -73,7 +70,7 @@ class _Handover:
     def check(self, place: FlaggerSettings) -> list[str]:
         """Raise an error if the commit would break a service. Return warnings."""
         for name in self._leaving():
-            target, canary = self.client.get(_DEPLOYMENT, self.namespace, name), self._canaries.get(name)
+            target, canary = self.client.get(DEPLOYMENT, self.namespace, name), self._canaries.get(name)
             if target and canary and self._wanted("Deployment", name) and not canary["spec"].get("suspend") and (primary := self._primary(name)):
                 found = primaries.progress(target, primary, canary)
                 if found["state"] != primaries.SERVING and (canary.get("status") or {}).get("phase") != "Initializing":
@@ -93,22 +90,22 @@ class _Handover:
         return next((each for each in self.manifests if id_of(each) == (kind, name)), None)
 
     def _primary(self, name: str) -> Object | None:
-        return self.client.get(_DEPLOYMENT, self.namespace, name + PRIMARY)
+        return self.client.get(DEPLOYMENT, self.namespace, name + PRIMARY)
 
     @cached_property
     def _canaries(self) -> dict[str, Object]:
-        return {each["metadata"]["name"]: each for each in self.client.find(CANARY, self.namespace, _OURS, optional=True)}
+        return {each["metadata"]["name"]: each for each in self.client.find(CANARY, self.namespace, OURS, optional=True)}
 
     def _leaving(self) -> list[str]:
         """Return the services that Flagger must not have any more, also those whose Canary somebody has removed without a run."""
-        services = {each["metadata"]["name"]: each["spec"].get("selector") or {} for each in self.client.find(_SERVICE, self.namespace, _OURS)}
+        services = {each["metadata"]["name"]: each["spec"].get("selector") or {} for each in self.client.find(SERVICE, self.namespace, OURS)}
         taken = {name for name, selector in services.items() if selector == {NAME: name + PRIMARY}}
         return sorted(name for name in {*taken, *self._canaries} if not self._wanted(CANARY.kind, name))
 
     def _about_flagger(self, place: FlaggerSettings) -> Iterator[str]:
         """Compare a team's own Flagger with the one that the manifests expect. Its kustomization has the name, but not the label of its chart."""
         with suppress(Denied):  # a pipeline may only have rights in its own namespaces
-            found = self.client.find(_DEPLOYMENT, labels=f"{NAME}=flagger") or self.client.find(_DEPLOYMENT, fields="metadata.name=flagger")
+            found = self.client.find(DEPLOYMENT, labels=f"{NAME}=flagger") or self.client.find(DEPLOYMENT, fields="metadata.name=flagger")
             here = [each["spec"]["template"]["spec"]["containers"][0] for each in found if each["metadata"]["namespace"] == place.namespace]
             if not found:
                 yield "Flagger does not run in the cluster: before you commit, run site.yml with --tags charts"
@@ -123,26 +120,26 @@ class _Handover:
 
     def _give(self, name: str) -> None:
         """Keep the number of pods, which Flagger copies, and keep the Secrets out of its copies."""
-        target = self.client.get(_DEPLOYMENT, self.namespace, name)
+        target = self.client.get(DEPLOYMENT, self.namespace, name)
         if target and not primaries.is_target(target):
-            autoscalers.hold_replicas(self.client, _DEPLOYMENT, target)
+            autoscalers.hold_replicas(self.client, DEPLOYMENT, target)
             self._replace_routes(name)
         for secret in sorted(secret_names((self._wanted("Deployment", name) or {})["spec"]["template"]["spec"])):
-            live = self.client.get(_SECRET, self.namespace, secret)
+            live = self.client.get(SECRET, self.namespace, secret)
             if live and not UNTRACKED.items() <= (live["metadata"].get("annotations") or {}).items():
-                self.client.merge(_SECRET, self.namespace, secret, {"metadata": {"annotations": UNTRACKED}})
+                self.client.merge(SECRET, self.namespace, secret, {"metadata": {"annotations": UNTRACKED}})
         if name in self._canaries and _LEAVING in (self._canaries[name]["metadata"].get("annotations") or {}):  # that commit never came
-            self._own(name, None, _SERVICE, _ROUTE)
+            self._own(name, None, SERVICE, HTTP_ROUTE)
             self._suspend(name, None)
 
     def _replace_routes(self, name: str) -> None:
         """Flux removes only what it has applied. A route that a run has released would stay beside Flagger's, and might get all requests."""
-        joined, live = self._wanted(_ROUTE.kind, name), self.client.find(_ROUTE, self.namespace, f"{_OURS},{NAME}={name}")
+        joined, live = self._wanted(HTTP_ROUTE.kind, name), self.client.find(HTTP_ROUTE, self.namespace, f"{OURS},{NAME}={name}")
         left = [each for each in live if not self._wanted(*id_of(each)) and _OF_FLUX not in each["metadata"]["labels"]]
         if joined and left:
-            self.client.apply(_ROUTE, joined, force=True)
+            self.client.apply(HTTP_ROUTE, joined, force=True)
             for each in left:
-                self.client.delete(_ROUTE, self.namespace, each["metadata"]["name"])
+                self.client.delete(HTTP_ROUTE, self.namespace, each["metadata"]["name"])
 
     def _take_back(self, name: str) -> None:
         """Move the users to the target's pods, and let the route end together with the Canary. Without a successor, the Service ends with it, too."""
@@ -152,27 +149,27 @@ class _Handover:
         if service:
             self.progress(f"Moving the users of {name} from Flagger's pods to its own")
             self._start(name)
-        if route := self.client.get(_ROUTE, self.namespace, name):
+        if route := self.client.get(HTTP_ROUTE, self.namespace, name):
             rule = route["spec"]["rules"][-1]  # those for cookies come first
             direct = [rule | {"backendRefs": [{"name": name, "port": rule["backendRefs"][0]["port"]}]}]
-            self.client.merge(_ROUTE, self.namespace, name, {"spec": {"rules": direct}})
+            self.client.merge(HTTP_ROUTE, self.namespace, name, {"spec": {"rules": direct}})
         if canary:
-            self._own(name, canary, _ROUTE, *(() if service else (_SERVICE,)))
+            self._own(name, canary, HTTP_ROUTE, *(() if service else (SERVICE,)))
         else:
-            for kind in (_ROUTE, *(() if service else (_SERVICE,))):
+            for kind in (HTTP_ROUTE, *(() if service else (SERVICE,))):
                 self.client.delete(kind, self.namespace, name)
-        if service and self.client.get(_SERVICE, self.namespace, name):  # last, because its selector tells a later run that there is work left
+        if service and self.client.get(SERVICE, self.namespace, name):  # last, because its selector tells a later run that there is work left
             spec = {key: service["spec"][key] for key in ("ports", "selector")}
-            self.client.merge(_SERVICE, self.namespace, name, {"metadata": {"annotations": dict.fromkeys(_LOCKS)}, "spec": spec})
+            self.client.merge(SERVICE, self.namespace, name, {"metadata": {"annotations": dict.fromkeys(_LOCKS)}, "spec": spec})
 
     def _suspend(self, name: str, suspended: bool | None) -> None:
         self.client.merge(CANARY, self.namespace, name, {"metadata": {"annotations": {_LEAVING: suspended and "true"}}, "spec": {"suspend": suspended}})
 
     def _start(self, name: str) -> None:
-        if self.client.get(_DEPLOYMENT, self.namespace, name):
+        if self.client.get(DEPLOYMENT, self.namespace, name):
             pods = (self._primary(name) or {}).get("spec", {}).get("replicas") or 1
-            self.client.merge(_DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
-            wait.ready_within(self.client, _SECONDS, self.client.find(_DEPLOYMENT, self.namespace, fields=f"metadata.name={name}"), _OURS, self.progress)
+            self.client.merge(DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
+            wait.ready_within(self.client, _SECONDS, self.client.find(DEPLOYMENT, self.namespace, fields=f"metadata.name={name}"), OURS, self.progress)
 
     def _own(self, name: str, canary: Object | None, *kinds: Kind) -> None:
         owners = canary and [{"apiVersion": CANARY.api_version, "kind": CANARY.kind, "name": name, "uid": canary["metadata"]["uid"]}]

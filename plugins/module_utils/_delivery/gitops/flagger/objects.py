@@ -14,14 +14,14 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME, PRIMARY, id_of, process_of, service_in, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME, NAMESPACE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import PRIMARY, id_of, process_of, service_in, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY, MARK
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.analysis import LOGIN, Analysis
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER, FlaggerSettings
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import HEADER, NEXT, name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.network import NAMESPACE_LABEL
 
 UNTRACKED = {"flagger.app/config-tracking": "disabled"}
 """Otherwise Flagger gives the primary a copy of a ConfigMap or Secret, which gets a new flag or password only with the next rollout."""
@@ -268,8 +268,8 @@ class _Service:
 
 def _admissions(place: FlaggerSettings) -> Iterator[Object]:
     """Admit Flagger to the metrics and to the load tester, in those namespaces that Slipway has closed."""
-    metrics = {NAME: "metrics", "app.kubernetes.io/component": "observability"}
-    flagger = {"namespaceSelector": {"matchLabels": {NAMESPACE_LABEL: place.namespace}}}
+    metrics = {NAME: "metrics", COMPONENT: "observability"}
+    flagger = {"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: place.namespace}}}
     for name, namespace, labels in (
         ("metrics", place.metrics_namespace, metrics),
         ("tester", place.tester_isolated and place.tester_namespace, {NAME: TESTER}),

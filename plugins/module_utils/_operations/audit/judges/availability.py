@@ -8,8 +8,9 @@ import math
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded, proven
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.judges.common import (
     condition,
@@ -23,7 +24,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload, dig, named, owner
 
-_ZONE = "topology.kubernetes.io/zone"
 _REPLICATED = ("Deployment", "StatefulSet", "ReplicaSet")
 _DATABASES = {"postgres", "postgresql", "mysql", "mariadb", "mongo", "mongodb", "elasticsearch", "opensearch", "cassandra", "minio"}
 _ADD_A_CLAIM = "keep the data in a PersistentVolumeClaim"
@@ -47,7 +47,7 @@ def _autoscaler(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     if scaler is None:
         if workload.kind == "Deployment" and serves(context, workload):
             command = f"kubectl autoscale deployment -n {workload.namespace} {workload.name} --min=2 --max=6"
-            ours = workload.labels.get("app.kubernetes.io/managed-by") == "slipway"
+            ours = workload.labels.get(labels.MANAGED) == "slipway"
             own = "write autoscaling: {max: 6} into its item of slipway_services"
             yield failed(workload, "takes requests, but has no HorizontalPodAutoscaler", own if ours else command)
         return
@@ -76,7 +76,7 @@ def disruption_budgets(context: AuditContext, workload: Workload) -> Iterator[Fa
         yield failed(workload, "has a single replica, so a drain stops it", "replicas: 2")
     budgets = selecting(context, "PodDisruptionBudget", workload)
     if not budgets:
-        selector = ",".join(f"{key}={value}" for key, value in dig(workload.object, "spec", "selector", "matchLabels").items())
+        selector = labels.matching(dig(workload.object, "spec", "selector", "matchLabels"))
         yield failed(
             workload, "has no PodDisruptionBudget", f"kubectl create pdb -n {workload.namespace} {workload.name} --selector={selector} --max-unavailable=1"
         )
@@ -105,16 +105,16 @@ def zones(context: AuditContext) -> Iterator[Fact]:
 def _zones(context: AuditContext) -> dict[str, str]:
     """Return the zones of the nodes that have one."""
     nodes = context.cluster.everywhere("Node")
-    return context.once("zones", lambda: {name_of(one): zone for one in nodes if (zone := dig(one, "metadata", "labels").get(_ZONE))})
+    return context.once("zones", lambda: {name_of(one): zone for one in nodes if (zone := dig(one, "metadata", "labels").get(labels.ZONE))})
 
 
 def _nodes(context: AuditContext) -> Iterator[Fact]:
-    ready = [one for one in context.cluster.everywhere("Node") if condition(one, "Ready").get("status") == "True"]
+    ready = [one for one in context.cluster.everywhere("Node") if is_ready(one)]
     names = sorted({zone for one in ready if (zone := _zones(context).get(name_of(one)))})
     kernels = {dig(one, "status", "nodeInfo").get("bootID") or name_of(one) for one in ready}
     if len(names) < 2:
         yield failed(
-            "cluster", f"all ready nodes are in the zone {names[0]}" if names else f"no ready node has the label {_ZONE}", "add nodes in a second zone"
+            "cluster", f"all ready nodes are in the zone {names[0]}" if names else f"no ready node has the label {labels.ZONE}", "add nodes in a second zone"
         )
     elif any(context.cluster.workloads(namespace) for namespace in context.namespaces):
         text = f"its nodes are in the zones {', '.join(names)}"
@@ -128,8 +128,8 @@ def _spread(context: AuditContext, workload: Workload) -> Iterator[Fact]:
     rules = [*(workload.spec.get("topologySpreadConstraints") or []), *(each.get("podAffinityTerm", each) for terms in apart.values() for each in terms or [])]
     if workload.replicas == 1:
         yield failed(workload, "has a single replica, so it runs in a single zone", "replicas: 2")
-    if not any(rule.get("topologyKey") == _ZONE for rule in rules):
-        rule = f"maxSkew: 1, topologyKey: {_ZONE}, whenUnsatisfiable: DoNotSchedule, labelSelector: its selector"
+    if not any(rule.get("topologyKey") == labels.ZONE for rule in rules):
+        rule = f"maxSkew: 1, topologyKey: {labels.ZONE}, whenUnsatisfiable: DoNotSchedule, labelSelector: its selector"
         yield failed(workload, "has no rule that spreads its pods over zones", f"topologySpreadConstraints: [{{{rule}}}]")
     elif workload.replicas != 1:
         placed = [zone for pod in workload.pods if is_ready(pod) and (zone := _zones(context).get(pod["spec"].get("nodeName")))]

@@ -10,6 +10,7 @@ from typing import NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ENFORCE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import number
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded, proven, unknown
@@ -19,7 +20,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import admission
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS
 
-_ENFORCE = "pod-security.kubernetes.io/enforce"
 # https://kubernetes.io/docs/concepts/security/pod-security-standards/#restricted
 _VOLUMES = {"name", "configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "image", "persistentVolumeClaim", "projected", "secret"}
 _FIXED_TAG = re.compile(r"\d+\.\d+\.\d+|(?<![a-z0-9])g?[0-9a-f]{7,}(?![a-z0-9])")
@@ -33,18 +33,18 @@ def pod_security(context: AuditContext) -> Iterator[Fact]:
 
 def _admission(context: AuditContext, namespace: str) -> Iterator[Fact]:
     subject, clock, client = f"Namespace {namespace}", Clock(), context.cluster.client
-    fix = f"kubectl label --overwrite namespace {namespace} {_ENFORCE}=restricted"
+    fix = f"kubectl label --overwrite namespace {namespace} {ENFORCE}=restricted"
     judged = admission.check(Cluster(client, _no_commands, clock.monotonic, clock.sleep), namespace)[0]
     if judged.verdict in (PASS, FAIL):
         yield proven(subject, f"dry run: {judged.reason}") if judged.verdict == PASS else failed(subject, f"dry run: {judged.reason}", fix)
         return
-    level = dig(context.cluster.namespace(namespace), "metadata", "labels").get(_ENFORCE)
+    level = dig(context.cluster.namespace(namespace), "metadata", "labels").get(ENFORCE)
     if level == "restricted":
         yield configured(subject, f"its label enforces the level restricted; a dry run had no result: {judged.reason}")
     elif level:
         yield failed(subject, f"its label enforces only the level {level}", fix)
     else:  # the API server may have a default
-        yield unknown(subject, f"has no label {_ENFORCE}, and a dry run had no result: {judged.reason}", fix)
+        yield unknown(subject, f"has no label {ENFORCE}, and a dry run had no result: {judged.reason}", fix)
 
 
 def _no_commands(*_arguments: object, **_options: object) -> NoReturn:

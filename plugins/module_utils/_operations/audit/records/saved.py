@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import NAMESPACE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import HOLDS, Fact, configured, failed, proven
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records, Service

@@ -93,7 +93,7 @@ def go(town, tmp_path, monkeypatch):
         services = [score.write(tmp_path / "shop", text), score.write(tmp_path / "till", till)]
         wanted = {"mode": "strict", "members": {"ingress": "gateway"}} if inside else None
         rendered, client = score.render(services, images=score.images("shop", "till"), bindings=[], secrets=[], mesh=wanted), town.client()
-        monkeypatch.setattr(task, "Client", lambda _transport: client)
+        monkeypatch.setattr(task.Client, "open", lambda _kubeconfig: client)
         monkeypatch.setattr(task, "_world", lambda *_: town.world(client))
         options = {"src": [], "secret_files": [], "timeout": 30, "force": False, "word": None, "by": "", "patience": 3000, "monitoring": {}, "ca_file": None}
         options |= {"kubeconfig": str(town.api.kubeconfig(town.folder)), "name": "hello", "namespace": "hello", "load_balancer": {}}

@@ -60,7 +60,7 @@ class Team:
 
     def run(self, rendered=None, check=False, **options):
         client = self.town.client()
-        self.monkeypatch.setattr(task, "Client", lambda _transport: client)
+        self.monkeypatch.setattr(task.Client, "open", lambda _kubeconfig: client)
         self.monkeypatch.setattr(task, "_world", lambda *_: self.town.world(client))
         values = {"definitions": rendered.definitions if rendered else [], "strategies": rendered.strategies if rendered else []}
         defaults = {"src": [], "secret_files": [], "timeout": 1, "force": False, "word": None, "by": "", "patience": 0}

@@ -35,7 +35,7 @@ def go(town, tmp_path, monkeypatch):
 
     def run(rendered=None, check=False, **options):
         client = town.client()
-        monkeypatch.setattr(task, "Client", lambda _transport: client)
+        monkeypatch.setattr(task.Client, "open", lambda _kubeconfig: client)
         monkeypatch.setattr(task, "_world", lambda *_: town.world(client))
         values = {"definitions": rendered.definitions, "strategies": rendered.strategies} if rendered else {"definitions": [], "strategies": []}
         defaults = {"src": [], "secret_files": [], "timeout": 30, "force": False, "word": None, "by": "", "patience": 300, "monitoring": {}, "ca_file": None}
