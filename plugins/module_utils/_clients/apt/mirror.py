@@ -58,13 +58,7 @@ def _setting(environ: Mapping[str, str], name: str) -> str:
 
 def _of_machine(targets: str, security: str) -> Mirror | None:
     """Find Debian among apt's sources. Other vendors name their suites bookworm, too, but have a file of their own and no suite of updates."""
-    found = []
-    for paragraph in targets.split("\n\n"):
-        fields = dict(line.split(": ", 1) for line in paragraph.splitlines() if ": " in line)
-        release = _RELEASE.fullmatch(fields.get("Release", ""))
-        if release and "Component" in fields and not fields["Repo-URI"].startswith("cdrom:"):
-            file = Path(fields.get("Sourcesentry", "").rpartition(":")[0]).name
-            found.append((release[1] or "", fields["Repo-URI"], fields["Component"], file))
+    found = _debian_sources(targets)
     updated = [address for kind, address, _, _ in found if kind == "-updates"]
     archives = updated or [address for kind, address, component, file in found if not kind and component == "main" and file in _SYSTEM_FILES]
     if not archives:
@@ -72,6 +66,18 @@ def _of_machine(targets: str, security: str) -> Mirror | None:
     security = security or next((address for kind, address, _, _ in found if kind == "-security"), _beside(archives[0]))
     components = {component for _, address, component, _ in found if address == archives[0]}
     return Mirror(archives[0], security, tuple(sorted(components)), bool(updated))
+
+
+def _debian_sources(targets: str) -> list[tuple[str, str, str, str]]:
+    """Return the suite's suffix, the address, the component and the file of each source with a suite of Debian."""
+    found = []
+    for paragraph in targets.split("\n\n"):
+        fields = dict(line.split(": ", 1) for line in paragraph.splitlines() if ": " in line)
+        release = _RELEASE.fullmatch(fields.get("Release", ""))
+        if release and "Component" in fields and not fields["Repo-URI"].startswith("cdrom:"):
+            file = Path(fields.get("Sourcesentry", "").rpartition(":")[0]).name
+            found.append((release[1] or "", fields["Repo-URI"], fields["Component"], file))
+    return found
 
 
 def _beside(archive: str) -> str:

@@ -59,6 +59,12 @@ def error(host: str, response: Response, what: str, pause: float = 0.0, *, metho
         return _no_repository(message, method, facts)
     if status in (401, 403):
         return Denied(message if other else f"{message}; {_CREDENTIALS}", **facts)  # another server never gets the registry's credentials
+    return _about_content(message, listed, own, facts)
+
+
+def _about_content(message: str, listed: list[dict[str, Any]], own: str, facts: dict[str, Any]) -> SlipwayError:
+    """Create the error for a manifest, a blob or a tag. ``own``: the registry's own errors as text."""
+    status, codes = facts["status"], facts["codes"]
     if status == 404 and "MANIFEST_BLOB_UNKNOWN" not in codes:
         return NotFound(f"{message}; check the name, and whether it was pushed" if "MANIFEST_UNKNOWN" in codes else message, **facts)
     if any(code in _MISSING for code in codes):

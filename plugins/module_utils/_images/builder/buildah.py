@@ -11,14 +11,15 @@ from __future__ import annotations
 import os
 import re
 import shutil
-import time
 from collections import deque
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
@@ -233,4 +234,4 @@ def _config(old: Mapping[str, Any], diff_ids: list[str], epoch: int) -> dict[str
 
 def timestamp(epoch: int) -> str:
     """Format a time as in RFC 3339, in UTC."""
-    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(epoch))
+    return stamp(datetime.fromtimestamp(epoch, UTC))

@@ -111,16 +111,14 @@ def foundation(text: str, target: str, arguments: Mapping[str, str]) -> Foundati
     """
     found = list(_instructions(text, ""))
     starts = [at for at, each in enumerate(found) if each.word == "FROM"]
-    heads = [match for at in starts if (match := _FROM.fullmatch(found[at].rest))]
-    names = [head[2] or "" for head in heads]
-    named = [name.lower() for name in names if name]
-    if not heads or len(heads) != len(starts) or len(set(named)) != len(named) or (target and target not in names):
+    bases, names = _stages([found[at].rest for at in starts])
+    if not names or (target and target not in names):
         return None
     last = names.index(target) if target else len(names) - 1
-    if heads[last][1] not in names[:last]:
+    if bases[last] not in names[:last]:
         return None
-    number = names.index(heads[last][1])
-    begin, end, base = starts[number], starts[number + 1], heads[number][1]
+    number = names.index(bases[last])
+    begin, end, base = starts[number], starts[number + 1], bases[number]
     if variable := _VARIABLE.fullmatch(base):
         base = arguments.get(variable[1] or variable[2], "")
     sources = [_copied_from(each) for each in found[begin + 1 : end] if each.word not in _SETTINGS]
@@ -128,6 +126,15 @@ def foundation(text: str, target: str, arguments: Mapping[str, str]) -> Foundati
         return None
     before, own, after = ("".join(each.raw for each in part) for part in (found[:begin], found[begin:end], found[end:]))
     return Foundation(names[number], base, own, tuple(dict.fromkeys(sources)), before, after)
+
+
+def _stages(heads: list[str]) -> tuple[list[str], list[str]]:
+    """Return the base and the name of each stage; nothing if a FROM has flags, or two stages share a name."""
+    matches = [match for head in heads if (match := _FROM.fullmatch(head))]
+    named = [match[2].lower() for match in matches if match[2]]
+    if len(matches) != len(heads) or len(set(named)) != len(named):
+        return [], []
+    return [match[1] for match in matches], [match[2] or "" for match in matches]
 
 
 def _copied_from(each: _Instruction) -> str:

@@ -9,13 +9,14 @@ from __future__ import annotations
 
 import json
 import shutil
-import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt
@@ -70,9 +71,7 @@ class Image:
         reference.check_repository(params["repository"])
         if not params["packages"]:
             raise InvalidInput(f"the image {params['name']} has no packages: name at least one")
-        entries = [_directory(value) for value in params.get("directories") or []]
-        entries += [_file(value) for value in params.get("files") or []]
-        entries += [layer.Entry(value["dest"], target=value["src"]) for value in params.get("links") or []]
+        entries = _entries(params)
         users = [User(u["name"], u["uid"], u["uid"] if u.get("gid") is None else u["gid"], u.get("home") or "/") for u in params.get("users") or []]
         return cls(
             name=params["name"],
@@ -81,7 +80,7 @@ class Image:
             variant=params.get("variant") or "distroless",
             packages=tuple(sorted(params["packages"])),
             without=tuple(sorted(params.get("without") or ())),
-            entries=tuple(entries),
+            entries=entries,
             remove=tuple(params.get("remove") or ()),
             run=tuple(tuple(command) for command in params.get("run") or ()),
             users=tuple(users),
@@ -125,7 +124,7 @@ def build(image: Image, folder: Path, log: Path, archives: Path, architecture: s
     packed = layer.compose(root.tar, work / "layer.tar.gz", remove=remove, entries=entries, epoch=root.epoch)
     layout = Layout.create(folder)
     descriptor = layout.add_file(packed.path, names.LAYER)
-    created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(root.epoch))
+    created = stamp(datetime.fromtimestamp(root.epoch, UTC))
     config = _config(image, architecture, created, str(packed.diff_id))
     layout.add_image(config, [descriptor], {names.CREATED: created, names.TITLE: image.name})
     (folder / "packages.json").write_text(json.dumps([f"{p.name}={p.version}" for p in root.packages], indent=1))
@@ -148,6 +147,12 @@ def _config(image: Image, architecture: str, created: str, diff_id: str) -> dict
         "rootfs": {"type": "layers", "diff_ids": [diff_id]},
         "history": [{"created": created, "created_by": f"slipway debian_image {image.variant} {image.suite} {' '.join(image.packages)}"}],
     }
+
+
+def _entries(params: Mapping[str, Any]) -> tuple[layer.Entry, ...]:
+    entries = [_directory(value) for value in params.get("directories") or []]
+    entries += [_file(value) for value in params.get("files") or []]
+    return (*entries, *(layer.Entry(value["dest"], target=value["src"]) for value in params.get("links") or []))
 
 
 def _directory(value: Mapping[str, Any]) -> layer.Entry:

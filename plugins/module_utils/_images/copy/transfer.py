@@ -23,6 +23,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.copy.mode
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.session import RepositoryCache, Session
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.tree import Node, rising
 
+_Answers = dict[Digest, Response]
+_Lacking = dict[Digest, list[Descriptor]]
 _UNKNOWN = ("MANIFEST_BLOB_UNKNOWN", "BLOB_UNKNOWN")
 NO_SUCH_TYPE = (400, 404, 405, 406, 415, 422)
 REMEDY = "attach it again with a current client, or promote the image without its attachments (referrers: ignore)"
@@ -85,8 +87,20 @@ class Transfer:
     def store(self, nodes: Sequence[Node], targets: Sequence[str] = ()) -> list[Response]:
         """Store manifests and their blobs under their digests or these targets, and return the responses. None may depend on another."""
         named = dict(zip((node.digest for node in nodes), targets, strict=True)) if targets else {node.digest: str(node.digest) for node in nodes}
-        answers: dict[Digest, Response] = {}
-        missing: dict[Digest, list[Descriptor]] = {}
+        place = self.place
+        answers, missing = self._offer(nodes, named)
+        self._detect_unchecked_blobs([node for node in nodes if node.digest in answers], missing)
+        self.copy_blobs(blob for blobs in missing.values() for blob in blobs)
+        late = [node for node in nodes if node.digest in missing]
+        answers |= dict(zip((node.digest for node in late), self.session.each(lambda one: self._store_after_copy(one, named[one.digest]), late), strict=True))
+        for node in nodes:
+            place.blobs |= {blob.digest for blob in node.blobs}
+        return [answers[node.digest] for node in nodes]
+
+    def _offer(self, nodes: Sequence[Node], named: Mapping[Digest, str]) -> tuple[_Answers, _Lacking]:
+        """Offer manifests before their blobs. Return the responses to stored ones, and the blobs that others lack."""
+        answers: _Answers = {}
+        missing: _Lacking = {}
         rest = list(nodes)
         place = self.place
         # Try the first one alone: the response decides how to store the others.
@@ -102,13 +116,7 @@ class Transfer:
                     missing[node.digest] = answer
                     # Most registries always have the empty configuration, so do not count it.
                     place.empty = len(node.blobs) > 1 and len(answer) >= len(node.blobs) - 1
-        self._detect_unchecked_blobs([node for node in nodes if node.digest in answers], missing)
-        self.copy_blobs(blob for blobs in missing.values() for blob in blobs)
-        late = [node for node in nodes if node.digest in missing]
-        answers |= dict(zip((node.digest for node in late), self.session.each(lambda one: self._store_after_copy(one, named[one.digest]), late), strict=True))
-        for node in nodes:
-            place.blobs |= {blob.digest for blob in node.blobs}
-        return [answers[node.digest] for node in nodes]
+        return answers, missing
 
     def copy_blobs(self, blobs: Iterable[Descriptor]) -> None:
         """Ensure that the destination has these blobs."""

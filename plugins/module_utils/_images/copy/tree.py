@@ -125,14 +125,19 @@ def read(session: Session, registry: Registry, repository: str, roots: Sequence[
             return [Tree(tuple(levels), tuple(lost)) for levels, lost in zip(trees, absent, strict=True)]
         for root, levels, known, more in zip(roots, trees, seen, wanted, strict=True):
             known |= {d.digest for d in more}
-            if more and (len(levels) >= _DEEPEST or len(known) > _MOST):
-                raise _unsupported(root, f"it has more than {_DEEPEST} levels of indexes, or lists more than {_MOST} manifests")
+            if more:
+                _check_size(root, len(levels), len(known))
         once = {(d.digest, d.size): d for more in wanted for d in more}
         nodes = dict(zip(once, session.each(node_of, list(once.values())), strict=True))
         for levels, more, lost in zip(trees, wanted, absent, strict=True):
             if more:
                 levels.append(tuple(node for d in more if (node := nodes[d.digest, d.size])))
                 lost += [d for d in more if nodes[d.digest, d.size] is None]
+
+
+def _check_size(root: Manifest, levels: int, manifests: int) -> None:
+    if levels >= _DEEPEST or manifests > _MOST:
+        raise _unsupported(root, f"it has more than {_DEEPEST} levels of indexes, or lists more than {_MOST} manifests")
 
 
 def _below(level: Iterable[Node], known: Collection[Digest]) -> list[Descriptor]:

@@ -76,12 +76,12 @@ def check(request: Request) -> None:
     for index, program in enumerate(request.programs):
         if not _NAME.fullmatch(program.name):
             raise InvalidInput(f"programs[{index}].name: {program.name!r} is not a file name; use letters, digits, '.', '_' and '-'")
-        if not _PACKAGE.fullmatch(program.package) or "..." in program.package:
+        if not _is_package(program.package):
             raise InvalidInput(f"programs[{index}].package: {program.package!r} is not a Go package; write ./folder or an import path")
-        if program.extends and not (_PACKAGE.fullmatch(program.extends) and "..." not in program.extends and program.package.startswith(".")):
+        if program.extends and not (_is_package(program.extends) and program.package.startswith(".")):
             raise InvalidInput(f"programs[{index}].extends: write the import path of a main package, and a folder of source as package")
     for index, module in enumerate(request.modules):
-        if not _PACKAGE.fullmatch(module) or "..." in module:
+        if not _is_package(module):
             raise InvalidInput(f"modules[{index}]: {module!r} is not a Go module; write its path as in go.mod, without a version")
     repeated = [name for name, count in Counter(program.name for program in request.programs).items() if count > 1]
     if repeated:
@@ -91,6 +91,10 @@ def check(request: Request) -> None:
             raise InvalidInput(f"symbols: {name!r} is not a variable; write its package and its name, such as example.org/app/build.Version")
         if re.search(r"""[\s'"]""", value):
             raise InvalidInput(f"symbols: the value of {name} contains blanks or quotes, which the Go linker does not accept; remove them")
+
+
+def _is_package(path: str) -> bool:
+    return bool(_PACKAGE.fullmatch(path)) and "..." not in path
 
 
 def plan(request: Request, toolchain: go.Toolchain) -> dict[str, dict[str, str]]:
