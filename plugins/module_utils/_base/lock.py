@@ -23,6 +23,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, Denied
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
@@ -109,19 +110,16 @@ def acquire(
     sleep: Callable[[float], None] = time.sleep,
 ) -> None:
     """Lock an open file until it is closed. ``waiting`` gets a description of the holder once. After ``seconds``, raise ``Busy``."""
-    until, told = clock() + seconds, False
-    while True:
-        try:
+    told = False
+    for waited in Clock(clock, sleep).poll(seconds, _PAUSE):
+        with suppress(BlockingIOError):
             fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            if clock() >= until:
-                raise Busy(f"{path} has been locked for more than {seconds:.0f} s by {_describe_holder(handle, path)}", lock=str(path)) from None
-            if waiting and not told:
-                waiting(f"waiting for {_describe_holder(handle, path)}")
-                told = True
-            sleep(_PAUSE)
-        else:
             return
+        if waiting and not told and waited < seconds:
+            waiting(f"waiting for {_describe_holder(handle, path)}")
+            told = True
+    holder = _describe_holder(handle, path)
+    raise Busy(f"{path} has been locked for more than {seconds:.0f} s by {holder}", lock=str(path))
 
 
 def _describe_holder(handle: IO[Any], path: Path) -> str:

@@ -33,24 +33,19 @@ def until_done(aws: Aws, what: str, look: Callable[[], Seen[T]], timeout: float)
     Raises ``NotReady`` with the cause of a failure or, after the timeout, with the last state.
     """
     clock = aws.clock
-    began, spoken, shown, pause = clock.monotonic(), clock.monotonic(), "", _FIRST
-    while True:
+    began, spoken, shown = clock.monotonic(), clock.monotonic(), ""
+    for _ in clock.poll(timeout, _FIRST, _LONGEST):
         seen = look()
         if seen.done:
             return seen.value
         waited = clock.monotonic() - began
         if seen.failure:
             raise NotReady(f"{what} in {aws.region}: {seen.line}: {seen.failure}", state=seen.line)
-        if waited >= timeout:
-            raise NotReady(
-                f"{what} in {aws.region} is still {seen.line} after {waited:.0f} s; AWS continues, so check again later or raise the timeout",
-                state=seen.line,
-            )
-        if seen.line != shown or clock.monotonic() - spoken >= HEARTBEAT:
+        if waited < timeout and (seen.line != shown or clock.monotonic() - spoken >= HEARTBEAT):
             shown, spoken = seen.line, clock.monotonic()
             aws.progress(Passing(f"{what}: {seen.line}, {waited:.0f} s"))
-        clock.sleep(min(pause, max(timeout - waited, 0.0)))
-        pause = min(pause * 1.5, _LONGEST)
+    advice = "AWS continues, so check again later or raise the timeout"
+    raise NotReady(f"{what} in {aws.region} is still {seen.line} after {waited:.0f} s; {advice}", state=seen.line)
 
 
 def eventually(aws: Aws, work: Callable[[], T], not_yet: Callable[[SlipwayError], bool], timeout: float) -> T:

@@ -18,11 +18,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import GATEWAY, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import verdict
 
-GATEWAY = Kind("gateway.networking.k8s.io", "v1", "Gateway", "gateways", True)
 _BROKEN = ("failed", "active_impaired")
 
 
@@ -66,7 +64,7 @@ def find(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
 def _client(kubeconfig: Path, check_mode: bool) -> Client | None:
     """Connect to the cluster; None if check mode runs before the cluster exists."""
     try:
-        return Client(connect(kubeconfig))
+        return Client.open(kubeconfig)
     except InvalidInput:
         if check_mode and not kubeconfig.exists():
             return None

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import input_files
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
@@ -116,7 +117,7 @@ def _present(aws: Aws, request: Request, ours: Files, theirs: Imported | None, c
         domain=_domain(ours.leaf),
         status="ISSUED",
         serial=f"{ours.leaf.serial_number:x}",
-        not_after=f"{ours.leaf.not_valid_after_utc:%Y-%m-%dT%H:%M:%SZ}",
+        not_after=stamp(ours.leaf.not_valid_after_utc),
         in_use_by=list(theirs.in_use_by) if theirs else [],
     )
 

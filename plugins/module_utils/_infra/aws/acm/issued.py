@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
@@ -192,7 +193,7 @@ def _result(request: Request, found: CertificateMatches, arn: str, now: Mapping[
         arn=arn,
         domain=request.domain,
         status=now["Status"] if now else LATER,
-        not_after=f"{ends:%Y-%m-%dT%H:%M:%SZ}" if ends else "",
+        not_after=stamp(ends) or "",
         in_use_by=sorted(now.get("InUseBy") or ()) if now else [],
         validation_records=[{"name": each.name, "type": each.type, "value": each.values[0]} for each in records],
         superseded=sorted(each.arn for each in found.ours if each.arn != arn),

@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
@@ -20,7 +21,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, eventually, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import catalogue, resources
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.resources import given, retag
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import PROPAGATION, causes, in_progress, not_propagated, run_update
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import (
+    PROPAGATION,
+    health,
+    in_progress,
+    not_propagated,
+    run_update,
+    until_gone,
+)
 
 _RECOVERS = {"InsufficientNumberOfReplicas", "ClusterUnreachable", "InternalFailure"}  # these end once there are nodes, or once EKS has checked again
 Associations = dict[str, str]
@@ -136,10 +144,10 @@ def _ready(aws: Aws, cluster: str, name: str, timeout: float) -> Mapping[str, An
 
     def look() -> Seen[Mapping[str, Any]]:
         found = _describe(aws, cluster, name) or {"status": "gone"}
-        status, issues = str(found["status"]), (found.get("health") or {}).get("issues") or ()
+        status, issues = str(found["status"]), health(found)
         over = status in ("CREATE_FAILED", "UPDATE_FAILED", "DELETE_FAILED", "gone") or (status == "DEGRADED" and lasting(found))
-        line = f"{status} ({causes(issues)})" if issues and not over else status
-        return Seen(found, line, done=status == "ACTIVE", failure=(causes(issues) or "EKS gives no cause") if over else "")
+        line = f"{status} ({issues})" if issues and not over else status
+        return Seen(found, line, done=status == "ACTIVE", failure=(issues or "EKS gives no cause") if over else "")
 
     return until_done(aws, f"add-on {name}", look, timeout)
 
@@ -156,18 +164,12 @@ def _delete(aws: Aws, params: Mapping[str, Any], each: AddonSpec) -> None:
     """Delete an add-on and wait until it is gone: before that, neither can it be created again nor the cluster be deleted."""
     where = {"clusterName": params["cluster"], "addonName": each.name}
     aws.find("eks", "delete_addon", **where, **({"preserve": True} if each.preserve else {}))
-
-    def look() -> Seen[None]:
-        found = _describe(aws, params["cluster"], each.name)
-        status = str(found["status"]) if found else "gone"
-        issues = causes(((found or {}).get("health") or {}).get("issues") or ())
-        return Seen(None, status, done=found is None, failure=(issues or "EKS gives no cause; delete it again") if status == "DELETE_FAILED" else "")
-
-    until_done(aws, f"add-on {each.name}", look, params["timeout"])
+    describe = partial(_describe, aws, params["cluster"], each.name)
+    until_gone(aws, f"add-on {each.name}", describe, params["timeout"], ["DELETE_FAILED"])
 
 
 def _shown(name: str, found: Mapping[str, Any]) -> dict[str, str]:
-    issues = causes((found.get("health") or {}).get("issues") or ())
+    issues = health(found)
     return {"name": name, "version": str(found.get("addonVersion", "")), "status": str(found.get("status", "")), "issues": issues}
 
 

@@ -14,17 +14,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.keys import same
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import OURS
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, eventually, until_done
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import eventually
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import insights, plan, resources, state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec, of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import Offered, Support, offered
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import (
     PROPAGATION,
-    causes,
+    health,
     in_progress,
     not_propagated,
     run_update,
     settled,
+    until_gone,
 )
 
 _MADE = ("arn", "platform_version", "endpoint", "certificate_authority", "security_group", "vpc_id", "oidc_issuer")
@@ -72,7 +73,7 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
         found = settled(aws, f"cluster {wanted.name}", lambda: find(aws, wanted.name), wanted.timeout, (*MOVING, "DELETING"), found)
     if found and found["status"] == "FAILED":
         raise NotReady(
-            f"cluster {wanted.name} in {aws.region} is FAILED: {causes((found.get('health') or {}).get('issues') or ()) or 'EKS gives no cause'}; "
+            f"cluster {wanted.name} in {aws.region} is FAILED: {health(found) or 'EKS gives no cause'}; "
             f"fix the cause, delete it (state: absent), and run again",
             state="FAILED",
         )
@@ -177,7 +178,7 @@ def _active(aws: Aws, wanted: ClusterSpec) -> Mapping[str, Any]:
     found = settled(aws, f"cluster {wanted.name}", lambda: find(aws, wanted.name), wanted.timeout, MOVING)
     if found and found["status"] == "ACTIVE":
         return found
-    cause = causes(((found or {}).get("health") or {}).get("issues") or ())
+    cause = health(found or {})
     status = found["status"] if found else "gone"
     raise NotReady(
         f"cluster {wanted.name} in {aws.region} is {status}: {cause or 'EKS gives no cause'}; fix the cause, delete it (state: absent), and run again",
@@ -255,14 +256,7 @@ def _delete(aws: Aws, wanted: ClusterSpec, protected: bool) -> None:
 
 
 def _gone(aws: Aws, wanted: ClusterSpec) -> None:
-    def look() -> Seen[None]:
-        found = find(aws, wanted.name)
-        status = str(found["status"]) if found else "gone"
-        issues = causes(((found or {}).get("health") or {}).get("issues") or ())
-        failure = (issues or "EKS gives no cause; delete it again") if status in ("FAILED", "ACTIVE") else ""
-        return Seen(None, status, done=found is None, failure=failure)
-
-    until_done(aws, f"cluster {wanted.name}", look, wanted.timeout)
+    until_gone(aws, f"cluster {wanted.name}", lambda: find(aws, wanted.name), wanted.timeout, ["FAILED", "ACTIVE"])
 
 
 def _refuse_foreign(aws: Aws, name: str, tags: Mapping[str, str], found: Mapping[str, str]) -> None:

@@ -14,7 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 
 _PATH = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 # Every administrator may do this, and nobody else whom the roles of this collection give access.
@@ -27,7 +26,7 @@ _QUESTION: dict[str, Any] = {
 
 def wait_for_administrator(aws: Aws, cluster: str, kubeconfig: Path, timeout: float) -> None:
     """Wait until the cluster accepts the user of ``kubeconfig`` as an administrator. Raises ``NotReady`` after ``timeout`` seconds."""
-    client = Client(connect(kubeconfig, 1), clock=aws.clock.monotonic, sleep=aws.clock.sleep)
+    client = Client.open(kubeconfig, connections=1, clock=aws.clock.monotonic, sleep=aws.clock.sleep)
     client.until = aws.clock.monotonic() + timeout
     refusal = ""
 

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cl
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.insights import Insight
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.state import seen
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import Offered, Support, offered
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import causes
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import health
 
 T = TypeVar("T")
 
@@ -99,7 +99,7 @@ def _of(result: Result, found: Mapping[str, Any]) -> Result:
         platform_version=found.get("platformVersion", ""),
         settings=seen(found),
         tags=found.get("tags") or {},
-        issues=causes((found.get("health") or {}).get("issues") or ()),
+        issues=health(found),
     )
 
 
@@ -110,5 +110,4 @@ def _addons(aws: Aws, cluster: str) -> list[Part]:
 
 
 def _part(found: Mapping[str, Any], name: str, version: str) -> Part:
-    issues = causes((found.get("health") or {}).get("issues") or ())
-    return Part(str(found.get(name, "")), str(found.get(version, "")), str(found.get("status", "")), issues)
+    return Part(str(found.get(name, "")), str(found.get(version, "")), str(found.get("status", "")), health(found))

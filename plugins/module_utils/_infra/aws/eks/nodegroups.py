@@ -19,7 +19,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import resources
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.resources import given, retag
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import minor
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import PROPAGATION, causes, in_progress, not_propagated, run_update
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import (
+    PROPAGATION,
+    health,
+    in_progress,
+    not_propagated,
+    run_update,
+    until_gone,
+)
 
 Settings = dict[str, Any]
 CLUSTER = "cluster"
@@ -58,7 +65,10 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     changes = [change(each, found[each.name], version, tags, params["purge_tags"]) for each in asked]
     if not check_mode:
         found = dict(aws.together(lambda each: _write(aws, params, each), changes))
-    shown = [_shown(each) for each in found.values() if each]
+    return _result(changes, [_shown(each) for each in found.values() if each])
+
+
+def _result(changes: list[Change], shown: list[dict[str, str]]) -> Result:
     return Result(
         {each.wanted.name: each.before for each in changes if each.before},
         {each.wanted.name: each.after for each in changes},
@@ -131,8 +141,7 @@ def _ready(aws: Aws, cluster: str, name: str, timeout: float) -> Mapping[str, An
         found = _describe(aws, cluster, name) or {"status": "gone"}
         status = str(found["status"])
         over = status in ("CREATE_FAILED", "DEGRADED", "DELETE_FAILED", "gone")
-        issues = causes((found.get("health") or {}).get("issues") or ())
-        return Seen(found, status, done=status == "ACTIVE", failure=(issues or "EKS gives no cause") if over else "")
+        return Seen(found, status, done=status == "ACTIVE", failure=(health(found) or "EKS gives no cause") if over else "")
 
     return until_done(aws, f"node group {name}", look, timeout)
 
@@ -140,14 +149,7 @@ def _ready(aws: Aws, cluster: str, name: str, timeout: float) -> Mapping[str, An
 def _delete(aws: Aws, params: Mapping[str, Any], name: str) -> None:
     cluster = params["cluster"]
     aws.find("eks", "delete_nodegroup", clusterName=cluster, nodegroupName=name)
-
-    def look() -> Seen[None]:
-        found = _describe(aws, cluster, name)
-        status = str(found["status"]) if found else "gone"
-        issues = causes(((found or {}).get("health") or {}).get("issues") or ())
-        return Seen(None, status, done=found is None, failure=(issues or "EKS gives no cause; delete it again") if status == "DELETE_FAILED" else "")
-
-    until_done(aws, f"node group {name}", look, params["timeout"])
+    until_gone(aws, f"node group {name}", lambda: _describe(aws, cluster, name), params["timeout"], ["DELETE_FAILED"])
 
 
 def _shown(found: Mapping[str, Any]) -> dict[str, str]:
@@ -156,7 +158,7 @@ def _shown(found: Mapping[str, Any]) -> dict[str, str]:
         "version": str(found.get("version", "")),
         "release_version": str(found.get("releaseVersion", "")),
         "status": str(found.get("status", "")),
-        "issues": causes((found.get("health") or {}).get("issues") or ()),
+        "issues": health(found),
     }
 
 

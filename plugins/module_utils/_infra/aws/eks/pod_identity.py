@@ -62,13 +62,11 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     there = _there(aws, cluster, missing_is_fine=check_mode or absent)
     _refuse_owned(asked, there)
     others = [key for key in there if key not in asked] if params["purge"] else []
-    kept = [_kept(key, f"it belongs to the add-on {_addon(there[key]['ownerArn'])}") for key in others if there[key].get("ownerArn")]
-    looked_at = [key for key in (*asked, *others) if key in there and not there[key].get("ownerArn")]
-    found = dict(zip(looked_at, aws.together(lambda key: _read(aws, cluster, there[key]["associationId"]), looked_at), strict=True))
-    kept += [
-        _kept(key, "it does not have the tags of purge_only") for key in found if key not in asked and not carries(_tags(found[key]), params["purge_only"])
-    ]
-    gone = [key for key in found if (key in asked and absent) or (key not in asked and name_of(key) not in {each["association"] for each in kept})]
+    ids = {key: there[key]["associationId"] for key in (*asked, *others) if key in there}
+    looked_at = [key for key in ids if not there[key].get("ownerArn")]
+    found = dict(zip(looked_at, aws.together(lambda key: _read(aws, cluster, ids[key]), looked_at), strict=True))
+    kept = _spared({key: there[key] for key in others}, found, params["purge_only"])
+    gone = [key for key in found if (absent if key in asked else key not in kept)]
     changes = [] if absent else [_change(key, given, found.get(key), params) for key, given in asked.items()]
     result = _result(changes, {key: found[key] for key in gone}, kept)
     if not check_mode and result.changed:
@@ -95,8 +93,11 @@ def _addon(arn: str) -> str:
     return [*arn.split("/"), "", "", ""][2] or arn
 
 
-def _kept(key: Key, reason: str) -> dict[str, str]:
-    return {"association": name_of(key), "reason": reason}
+def _spared(others: Mapping[Key, Any], found: Mapping[Key, Any], purge_only: Mapping[str, Any]) -> dict[Key, str]:
+    """Return why a purge leaves associations alone. ``found`` describes all that no add-on owns."""
+    owned = {key: f"it belongs to the add-on {_addon(others[key]['ownerArn'])}" for key in others if key not in found}
+    foreign = [key for key in others if key in found and not carries(_tags(found[key]), purge_only)]
+    return owned | dict.fromkeys(foreign, "it does not have the tags of purge_only")
 
 
 def _read(aws: Aws, cluster: str, association: str) -> dict[str, Any]:
@@ -125,12 +126,13 @@ def _change(key: Key, given: Mapping[str, Any], found: Mapping[str, Any] | None,
     return Change(key, before, {**given, "tags": tagging.wanted(_tags(found), tags, params["purge_tags"])}, found)
 
 
-def _result(changes: list[Change], gone: Mapping[Key, Mapping[str, Any]], kept: list[dict[str, str]]) -> Result:
+def _result(changes: list[Change], gone: Mapping[Key, Mapping[str, Any]], kept: Mapping[Key, str]) -> Result:
     before = {name_of(each.key): each.before for each in changes if each.before}
     before |= {name_of(key): _seen(found) | {"tags": _tags(found)} for key, found in gone.items()}
     actions = [f"{'change' if each.before else 'create'} {name_of(each.key)}" for each in changes if each.before != each.after]
     actions += [f"delete {name_of(key)}" for key in gone]
-    return Result(before, {name_of(each.key): each.after for each in changes}, tuple(actions), tuple(kept))
+    reasons = tuple({"association": name_of(key), "reason": reason} for key, reason in kept.items())
+    return Result(before, {name_of(each.key): each.after for each in changes}, tuple(actions), reasons)
 
 
 def _members(state: Mapping[str, Any]) -> dict[str, Any]:

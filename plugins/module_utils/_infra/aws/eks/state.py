@@ -18,7 +18,6 @@ AT_CREATION: Settings = {"access_mode": "API", "upgrade_policy": "STANDARD"}
 def seen(cluster: Mapping[str, Any]) -> Settings:
     """Return the settings of a cluster. ``cluster``: answer of DescribeCluster."""
     vpc, network = cluster.get("resourcesVpcConfig") or {}, cluster.get("kubernetesNetworkConfig") or {}
-    compute, balancing = cluster.get("computeConfig") or {}, network.get("elasticLoadBalancing") or {}
     return {
         "role_arn": cluster.get("roleArn", ""),
         "version": cluster.get("version", ""),
@@ -31,20 +30,28 @@ def seen(cluster: Mapping[str, Any]) -> Settings:
             "private": bool(vpc.get("endpointPrivateAccess")),
             "public_cidrs": sorted(vpc.get("publicAccessCidrs") or ()),
         },
-        "logs": sorted(
-            kind for setup in (cluster.get("logging") or {}).get("clusterLogging") or () if setup.get("enabled") for kind in setup.get("types") or ()
-        ),
+        "logs": _seen_logs(cluster.get("logging") or {}),
         "kms_key": next((config["provider"]["keyArn"] for config in cluster.get("encryptionConfig") or () if config.get("provider")), ""),
-        "auto_mode": {
-            "enabled": bool(compute.get("enabled")),
-            "node_pools": sorted(compute.get("nodePools") or ()),
-            "node_role_arn": compute.get("nodeRoleArn") or "",
-            "gateway_api": bool(((balancing.get("gatewayApi") or {}).get("crds") or {}).get("managed")),
-        },
+        "auto_mode": _seen_auto_mode(cluster.get("computeConfig") or {}, network),
         "zonal_shift": bool((cluster.get("zonalShiftConfig") or {}).get("enabled")),
         "deletion_protection": bool(cluster.get("deletionProtection")),
         "ip_family": network.get("ipFamily", "ipv4"),
         "service_cidr": network.get("serviceIpv4Cidr") or network.get("serviceIpv6Cidr") or "",
+    }
+
+
+def _seen_logs(config: Mapping[str, Any]) -> list[str]:
+    enabled = [setup for setup in config.get("clusterLogging") or () if setup.get("enabled")]
+    return sorted(kind for setup in enabled for kind in setup.get("types") or ())
+
+
+def _seen_auto_mode(compute: Mapping[str, Any], network: Mapping[str, Any]) -> Settings:
+    gateway_api = (network.get("elasticLoadBalancing") or {}).get("gatewayApi") or {}
+    return {
+        "enabled": bool(compute.get("enabled")),
+        "node_pools": sorted(compute.get("nodePools") or ()),
+        "node_role_arn": compute.get("nodeRoleArn") or "",
+        "gateway_api": bool((gateway_api.get("crds") or {}).get("managed")),
     }
 
 

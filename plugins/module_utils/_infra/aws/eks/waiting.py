@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
@@ -37,6 +37,11 @@ _REMEDIES = {
 def causes(issues: Iterable[Mapping[str, Any]]) -> str:
     """Return health issues or errors of an update as one text; "" if there are none."""
     return "; ".join(_cause(issue) for issue in issues)
+
+
+def health(found: Mapping[str, Any]) -> str:
+    """Return the health issues of a cluster, an add-on or a node group as one text."""
+    return causes((found.get("health") or {}).get("issues") or ())
 
 
 def _cause(issue: Mapping[str, Any]) -> str:
@@ -77,6 +82,18 @@ def settled(
         return Seen(found, status, done=status not in moving)
 
     return until_done(aws, what, once, timeout)
+
+
+def until_gone(aws: Aws, what: str, describe: Callable[[], Any], timeout: float, failed: Sequence[str]) -> None:
+    """Wait until ``describe`` returns None. Raises ``NotReady`` at a status in ``failed``."""
+
+    def look() -> Seen[None]:
+        found = describe()
+        status = str(found["status"]) if found else "gone"
+        failure = (health(found) or "EKS gives no cause; delete it again") if status in failed else ""
+        return Seen(None, status, done=found is None, failure=failure)
+
+    until_done(aws, what, look, timeout)
 
 
 def in_progress(error: SlipwayError) -> bool:

@@ -70,10 +70,8 @@ def _at(aws: Aws, zone: Zone, name: str) -> Sets:
 
 def _decide(request: Request, record: Record, there: Sets, zone: Zone) -> Change:
     same = [each for each in there if each["Type"] == record.type]
-    routed = [each["SetIdentifier"] for each in same if "SetIdentifier" in each]
     where = f"{record.key} in zone {zone.name}"
-    if routed:
-        raise Conflict(f"{where} has a routing policy ({', '.join(routed)}) and stays as it is; delete it there or choose another name", record=record.key)
+    _refuse_routed(record, same, where)
     before = found(same[0]) if same else None
     differs = bool(before and record.has_content and before.state() != record.state())
     if before and differs and not request.overwrite:
@@ -87,6 +85,12 @@ def _decide(request: Request, record: Record, there: Sets, zone: Zone) -> Change
     if before and not differs:
         return Change(record, now, now)
     return Change(record, now, record.state(), "UPSERT", record.set())
+
+
+def _refuse_routed(record: Record, same: Sets, where: str) -> None:
+    if routed := [each["SetIdentifier"] for each in same if "SetIdentifier" in each]:
+        problem = f"{where} has a routing policy ({', '.join(routed)}) and stays as it is"
+        raise Conflict(f"{problem}; delete it there or choose another name", record=record.key)
 
 
 def _content(record: Record) -> str:

@@ -59,23 +59,34 @@ def sweep(aws: Aws, wanted: Query, check_mode: bool) -> Result:
     """Delete what matches. Raises ``NotReady`` for resources that remain at the deadline, and ``Conflict`` for those that a sweep never deletes."""
     everything = _found(aws, wanted, KINDS)
     found = [left for left in everything if not left.ends]
-    kept = [left for left in found if left.is_kept(wanted.keep)]
-    doomed = [left for left in found if left not in kept]
+    doomed = [left for left in found if not left.is_kept(wanted.keep)]
     if not check_mode and doomed:
-        for stage in sorted({kind.stage for kind in KINDS}):
-            _clear(aws, wanted, [kind for kind in KINDS if kind.stage == stage and kind.delete])
-        remaining = [left for left in _found(aws, wanted, KINDS) if not left.ends and not left.is_kept(wanted.keep)]
-        if remaining:
-            message = f"left in {aws.region}: {_list(remaining)}; a sweep does not delete these: delete them with their own modules, or list them in keep"
-            raise Conflict(message, left=_facts(remaining))
-    deleted = {kind.name for kind in KINDS if kind.delete}
-    stays = [left for left in doomed if left.kind not in deleted]
-    before = {str(left): left.facts() for left in found}
-    after = {str(left): left.facts() if left in kept or left in stays else {} for left in found}
-    actions = tuple(f"delete {left}" for left in doomed if left not in stays)
-    rest = doomed if check_mode else []
-    ending = [left.facts() | {"ends": left.ends} for left in everything if left.ends]
-    return Result(before, after, actions, _facts(found), _facts(kept), _facts(rest), ending, [each.raw["DNSName"] for each in found if "DNSName" in each.raw])
+        _delete_all(aws, wanted)
+    deletable = {kind.name for kind in KINDS if kind.delete}
+    going = [left for left in doomed if left.kind in deletable]
+    return Result(
+        before={str(left): left.facts() for left in found},
+        after={str(left): {} if left in going else left.facts() for left in found},
+        actions=tuple(f"delete {left}" for left in going),
+        found=_facts(found),
+        kept=_facts(left for left in found if left not in doomed),
+        left=_facts(doomed) if check_mode else [],
+        ending=[left.facts() | {"ends": left.ends} for left in everything if left.ends],
+        addresses=_addresses(found),
+    )
+
+
+def _delete_all(aws: Aws, wanted: Query) -> None:
+    for stage in sorted({kind.stage for kind in KINDS}):
+        _clear(aws, wanted, [kind for kind in KINDS if kind.stage == stage and kind.delete])
+    remaining = [left for left in _found(aws, wanted, KINDS) if not left.ends and not left.is_kept(wanted.keep)]
+    if remaining:
+        advice = "a sweep does not delete these: delete them with their own modules, or list them in keep"
+        raise Conflict(f"left in {aws.region}: {_list(remaining)}; {advice}", left=_facts(remaining))
+
+
+def _addresses(found: list[Left]) -> list[str]:
+    return [each.raw["DNSName"] for each in found if "DNSName" in each.raw]
 
 
 def _found(aws: Aws, wanted: Query, kinds: Iterable[Kind]) -> list[Left]:
@@ -113,5 +124,5 @@ def _list(found: list[Left]) -> str:
     return ", ".join(f"{left}{f' {left.state}' if left.state else ''}" for left in found[:_SHOWN]) + more
 
 
-def _facts(found: list[Left]) -> list[dict[str, str]]:
+def _facts(found: Iterable[Left]) -> list[dict[str, str]]:
     return [left.facts() for left in found]
