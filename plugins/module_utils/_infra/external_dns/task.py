@@ -10,8 +10,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import instances
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.instances import Instance, Routes
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import Registry
@@ -32,8 +31,8 @@ def external_dns_info(params: dict[str, Any], check_mode: bool, progress: Progre
     kubeconfig = params["kubeconfig"]
     if not kubeconfig or (check_mode and not Path(kubeconfig).exists()):
         return DnsDiscovery(asdict(Registry(params["owner"])))
-    client = Client(connect(Path(kubeconfig)))
-    there = list(instances.running(client.find(BUILT_IN["apps", "v1", "Deployment"]))) if params["search"] else []
+    client = Client.open(kubeconfig)
+    there = list(instances.running(client.find(DEPLOYMENT))) if params["search"] else []
     # The environment's own instance has the records already, so it stays when a team installs another.
     teams = [] if any(each.environment == params["environment"] for each in there) else [each for each in there if not each.environment]
     routes = Routes(params["hostnames"], params["namespaces"], params["gateway_name"], params["gateway_namespace"], params["hosted_by"])

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec
 
@@ -81,7 +82,7 @@ def _obstacles(gateway: Object, listener: Object, status: Object, namespace: str
     kinds = [each["kind"] for each in allowed.get("kinds") or ()]
     if listener["protocol"] not in (HTTPS, "HTTP") or (kinds and "HTTPRoute" not in kinds):
         yield "takes no HTTPRoute; change its protocol or allowedRoutes.kinds"
-    programmed = ready.conditions({"status": status}).get("Programmed", {})
+    programmed = ready.condition({"status": status}, "Programmed")
     if programmed.get("status") != "True":
         yield f"is not programmed ({printable(programmed.get('message') or programmed.get('reason') or 'it has no status')}); repair it"
     rule = allowed.get("namespaces") or {}
@@ -95,7 +96,7 @@ def _obstacles(gateway: Object, listener: Object, status: Object, namespace: str
 
 def _to_be_selected(selector: Object, namespace: str, labels: Mapping[str, str]) -> str:
     lacking = {key: value for key, value in (selector.get("matchLabels") or {}).items() if labels.get(key) != value}
-    if "kubernetes.io/metadata.name" in lacking or not selects(selector, {**labels, **lacking}):
+    if NAMESPACE_NAME in lacking or not selects(selector, {**labels, **lacking}):
         return "ask its owner to add it to allowedRoutes.namespaces.selector"
     words = " ".join(f"{key}={value}" for key, value in sorted(lacking.items()))
     return f"create the namespace if it is new, and run: kubectl label namespace {namespace} {printable(words)}"

@@ -9,12 +9,12 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME, matching
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec
 
 TRAEFIK = "traefik.io/gateway-controller"
 _ENVOY, _OWNING = "gateway.envoyproxy.io/gatewayclass-controller", "gateway.envoyproxy.io/owning-gateway"
-_POD = BUILT_IN["", "v1", "Pod"]
 _NAME_THEM = f"name them in {SETTING}.pods, as {{namespace: ..., labels: {{...}}}}, or the networks of a load balancer outside the cluster in {SETTING}.cidrs"
 
 
@@ -30,9 +30,9 @@ def find(client: Client, wanted: GatewaySpec, controller: str, class_name: str, 
     if wanted.cidrs:
         return Pods(wanted.namespace)
     for namespace, labels in _places(wanted, controller, class_name):
-        selector = ",".join(f"{key}={value}" for key, value in labels.items())
+        selector = matching(labels)
         try:
-            found = [pod for pod in client.find(_POD, namespace, selector) if (pod.get("status") or {}).get("phase") not in ("Failed", "Succeeded")]
+            found = [pod for pod in client.find(POD, namespace, selector) if (pod.get("status") or {}).get("phase") not in ("Failed", "Succeeded")]
         except Denied as error:
             raise InvalidInput(f"its pods can't be read ({error.message}); get that permission{'' if wanted.pod_labels else f', or {_NAME_THEM}'}") from None
         if found:
@@ -54,7 +54,7 @@ def _places(wanted: GatewaySpec, controller: str, class_name: str) -> Iterator[t
     if controller == _ENVOY:  # with mergeGateways
         yield None, {f"{_OWNING}class": class_name}
     if controller == TRAEFIK:  # its chart creates both
-        yield wanted.namespace, {"app.kubernetes.io/name": "traefik"}
+        yield wanted.namespace, {NAME: "traefik"}
 
 
 def _checked(pods: Sequence[Object], labels: Mapping[str, str], closed: Collection[str]) -> Pods:

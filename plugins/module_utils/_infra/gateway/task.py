@@ -12,11 +12,10 @@ from typing import Any, NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature, listeners, pods
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec, mistakes
@@ -24,7 +23,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.ga
 _GROUP = "gateway.networking.k8s.io"
 _CLASS = Kind(_GROUP, "v1", "GatewayClass", "gatewayclasses", False)
 _GATEWAY, _ROUTE = Kind(_GROUP, "v1", "Gateway", "gateways", True), Kind(_GROUP, "v1", "HTTPRoute", "httproutes", True)
-_NAMESPACE = BUILT_IN["", "v1", "Namespace"]
 Route = Mapping[str, str]
 
 
@@ -48,7 +46,7 @@ def gateway_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
             [f"{wanted} was not checked, because there is no cluster yet"],
         )
     else:
-        client = Client(connect(kubeconfig))
+        client = Client.open(kubeconfig)
         done = read(client, wanted, params["routes"])
         done.warnings.extend(_left_behind(client, wanted, params["earlier_namespace"]))
     return Result(done.found | {"ca_file": params["gateway"]["ca_file"] or "", "ignore": params["gateway"]["ignore"] or []}, done.warnings)
@@ -84,7 +82,7 @@ def read(client: Client, wanted: GatewaySpec, routes: Sequence[Route]) -> Result
 def _left_behind(client: Client, wanted: GatewaySpec, namespace: str) -> Iterator[str]:
     with suppress(Denied):  # then this user did not create it either
         live = client.get(_GATEWAY, namespace, "gateway") if namespace and (namespace, "gateway") != (wanted.namespace, wanted.name) else None
-        if live and (live["metadata"].get("labels") or {}).get(PART_OF) == ApplySet("gateway", namespace).id:
+        if live and labels.of(live).get(PART_OF) == ApplySet("gateway", namespace).id:
             yield f"Slipway's own gateway still runs in the namespace {namespace}; remove it when no rollback needs it any more (docs/your-own-gateway.md)"
 
 
@@ -125,8 +123,8 @@ def _features(kind: Object, name: str, wanted: GatewaySpec, warnings: list[str])
 
 def _labels(client: Client, namespace: str) -> dict[str, str]:
     """Return the labels of a namespace. A new one gets its name as a label."""
-    live = client.get(_NAMESPACE, None, namespace) or {"metadata": {}}
-    return {**(live["metadata"].get("labels") or {}), "kubernetes.io/metadata.name": namespace}
+    live = client.get(NAMESPACE, None, namespace) or {"metadata": {}}
+    return labels.of(live) | {labels.NAMESPACE_NAME: namespace}
 
 
 def _taken(client: Client, wanted: GatewaySpec, chosen: Sequence[listeners.Listener], routes: Sequence[Route]) -> Iterator[str]:
@@ -144,7 +142,7 @@ def _attached(live: Object, wanted: GatewaySpec, listener: listeners.Listener) -
     return any(
         (parent.get("namespace") or live["metadata"]["namespace"], parent["name"]) == (wanted.namespace, wanted.name)
         and (parent.get("sectionName") or listener.name, parent.get("port") or listener.port) == (listener.name, listener.port)
-        and ready.conditions({"status": status}).get("Accepted", {}).get("status") == "True"
+        and ready.is_true({"status": status}, "Accepted")
         for status in (live.get("status") or {}).get("parents") or ()
         for parent in [status["parentRef"]]
     )

@@ -20,9 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import comm
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ANSWER, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
 
-_SECRET = BUILT_IN["", "v1", "Secret"]
 # Helm 4 has no --all.
 _STATES = ("--deployed", "--failed", "--pending", "--superseded", "--uninstalled", "--uninstalling")
 
@@ -50,7 +49,7 @@ class Release:
 
 def stored(client: Client, namespace: str) -> list[Release]:
     """Return the releases in the Secrets of a namespace."""
-    secrets = client.find(_SECRET, namespace, labels="owner=helm")
+    secrets = client.find(SECRET, namespace, labels="owner=helm")
     revisions = sorted((each for each in secrets if each.get("type") == "helm.sh/release.v1"), key=lambda each: int(each["metadata"]["labels"]["version"]))
     return [_release(each) for each in {each["metadata"]["labels"]["name"]: each for each in revisions}.values()]
 
@@ -69,7 +68,7 @@ def mark_failed(client: Client, release: Release) -> None:
     record["info"] |= {"status": "failed", "description": f"Interrupted in the state {release.status}"}
     data = base64.b64encode(base64.b64encode(gzip.compress(json.dumps(record).encode()))).decode()
     patch = {"metadata": {"resourceVersion": metadata["resourceVersion"], "labels": {"status": "failed"}}, "data": {"release": data}}
-    path = _SECRET.path(release.namespace, metadata["name"])
+    path = SECRET.path(release.namespace, metadata["name"])
     client.request("PATCH", path, body=patch, content_type="application/merge-patch+json", what=f"Helm release {release.key}", secret=True)
 
 

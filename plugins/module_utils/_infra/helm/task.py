@@ -20,13 +20,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, FLUX_TREE, HELM_RELEASE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, DEPLOYMENT, FLUX_TREE, HELM_RELEASE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import catalog, releases
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.releases import Release
 
-_CONFIG_MAP = BUILT_IN["", "v1", "ConfigMap"]
-_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
 _PENDING = ("pending-install", "pending-upgrade", "pending-rollback")
 
 
@@ -49,7 +46,7 @@ class Result:
 def chart_releases(params: dict[str, Any], check_mode: bool, progress: Progress, clock: Clock = Clock()) -> Result:  # noqa: B008  # it is frozen
     if check_mode and not Path(params["kubeconfig"]).exists():
         return Result()
-    client = Client(connect(Path(params["kubeconfig"])))
+    client = Client.open(params["kubeconfig"])
     known, were_shared = _list(client, params["namespace"])
     asked = {f"{each['namespace']}/{each['name']}": each for each in params["wanted"]}
     ours, foreign, of_flux = _by_owner(client, params, asked, known)
@@ -101,7 +98,7 @@ def _warnings(locked: Iterable[Release], foreign: Iterable[Release], known: Mapp
 
 def _list(client: Client, namespace: str) -> tuple[dict[str, str], set[str]]:
     """Read the role's list, and its shared releases. A release has no time there until its installation has ended, and in the lists of earlier versions."""
-    data = (client.get(_CONFIG_MAP, namespace, "charts") or {}).get("data") or {}
+    data = (client.get(CONFIG_MAP, namespace, "charts") or {}).get("data") or {}
     times = read_json(data.get("times", "{}"), f"times in the ConfigMap {namespace}/charts")
     return {key: times.get(key, "") for key in data.get("installed", "").split()}, set(data.get("shared", "").split())
 
@@ -126,7 +123,7 @@ def _running(client: Client, selectors: Mapping[str, str], ours: set[str], forei
     for key, selector in selectors.items():
         if key in releases_of_others:
             yield key, f"the Helm release {key}"
-        elif key not in ours and (others := [each["metadata"] for each in client.find(_DEPLOYMENT, labels=selector) if _release_of(each) not in ours]):
+        elif key not in ours and (others := [each["metadata"] for each in client.find(DEPLOYMENT, labels=selector) if _release_of(each) not in ours]):
             yield key, f"the Deployment {others[0]['namespace']}/{others[0]['name']}"
 
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import pins
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ZONE
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import image_name
 
 VOLUMES_MOUNT = "/var/lib/slipway/volumes"
@@ -22,7 +23,6 @@ CERTS_MOUNT = "/etc/containerd/certs.d"
 AUDIT_MOUNT = "/etc/kubernetes/audit"
 AUDIT_LOG = "/var/log/kubernetes"
 WEBHOOK_MOUNT = "/etc/kubernetes/webhook"
-ZONE_LABEL = "topology.kubernetes.io/zone"
 PACKAGED_ETCD = f"{pins.PACKAGES['etcd'].version}-0"
 """The tag of Debian's etcd. kubeadm chooses etcd's options by the tag, and would assume a newer one."""
 PATCHES = {
@@ -179,7 +179,7 @@ def _node(cluster: Cluster, node: Node, first: bool) -> dict[str, Any]:
         {"hostPath": str(cluster.volumes), "containerPath": VOLUMES_MOUNT},
         {"hostPath": str(cluster.state / "certs.d"), "containerPath": CERTS_MOUNT, "readOnly": True},
     ]
-    labels = node.labels | ({ZONE_LABEL: node.zone} if node.zone else {})
+    labels = node.labels | ({ZONE: node.zone} if node.zone else {})
     result: dict[str, Any] = {"role": node.role, "image": cluster.image, "labels": labels, "extraMounts": mounts}
     if node.role == "control-plane":
         mounts.append({"hostPath": str(cluster.state / "audit"), "containerPath": AUDIT_MOUNT, "readOnly": True})

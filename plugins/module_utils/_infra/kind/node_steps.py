@@ -11,6 +11,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import static_pods
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.certificates import KUBELET_CLIENT, KUBELET_SERVING, UNFINISHED, newest, read_all
@@ -149,16 +150,14 @@ class Steps:
 
     def until(self, look: Callable[[], tuple[Value, list[str]]], what: str, cause: Callable[[], list[str]] = list) -> Value:
         """Repeat ``look`` until it reports no problem. At the timeout, raise ``NotReady`` with the problems and the log lines of ``cause``."""
-        started = self.clock()
-        while True:
+        for _ in Clock(self.clock, self.sleep).poll(self.timeout, _POLL):
             value, wrong = look()
             if not wrong:
                 return value
-            if self.clock() - started > self.timeout:
-                try:
-                    last = cause()
-                except CommandFailed:
-                    last = []
-                text = "\n".join(f"  {line}" for line in [*wrong, *last])
-                raise NotReady(f"{what} is not in the expected state after {self.timeout:.0f} s:\n{text}", missing=wrong, last_lines=last)
-            self.sleep(_POLL)
+        try:
+            last = cause()
+        except CommandFailed:
+            last = []
+        text = "\n".join(f"  {line}" for line in [*wrong, *last])
+        message = f"{what} is not in the expected state after {self.timeout:.0f} s:\n{text}"
+        raise NotReady(message, missing=wrong, last_lines=last)

@@ -8,6 +8,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition
+
 DEPLOYMENTS = ("coredns",)
 DAEMONSETS = ("kube-proxy",)  # changed in the running cluster: see flaws.py
 _KEY = tuple[str, str]
@@ -34,8 +36,8 @@ def node_trouble(name: str, node: Mapping[str, Any] | None, since: datetime | No
     """Return the reason why a node does not accept pods; empty if it does."""
     if node is None:
         return f"node {name} has not joined"
-    ready = next((c for c in node.get("status", {}).get("conditions", []) if c["type"] == "Ready"), None)
-    if ready is None:
+    ready = condition(node, "Ready")
+    if not ready:
         return f"node {name} has not reported"
     if since is not None and _time(ready["lastHeartbeatTime"]) < since.replace(microsecond=0):
         return f"node {name} has not reported since it was started"

@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import conditions
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 
 _PODS = 'kubectl get pods --all-namespaces --field-selector "spec.nodeName=$1" --output json'
@@ -25,7 +25,7 @@ _PASSED = re.compile(r'^prober_probe_total\{container="([^"]+)",.*pod_uid="([^"]
 def serving(engine: Engine, controller: str, node: str) -> set[str]:
     """Return the uids of the ready pods on a node; none if the API does not answer, as after its certificates have expired."""
     try:
-        return {pod["metadata"]["uid"] for pod in _pods(engine, controller, node) if _ready(pod)}
+        return {pod["metadata"]["uid"] for pod in _pods(engine, controller, node) if is_ready(pod)}
     except CommandFailed:
         return set()
 
@@ -51,13 +51,9 @@ def behind(pods: Iterable[Object], served: Collection[str], counts: str) -> list
         if metadata["uid"] not in served or ends or "kubernetes.io/config.mirror" in metadata.get("annotations", {}):
             continue
         probed = {(each["name"], metadata["uid"]) for each in (*spec["containers"], *spec.get("initContainers", ())) if "readinessProbe" in each}
-        if not (probed <= passed and _ready(pod)):
+        if not (probed <= passed and is_ready(pod)):
             lines.append(f"pod {metadata['namespace']}/{metadata['name']} is not ready again")
     return lines
-
-
-def _ready(pod: Object) -> bool:
-    return conditions(pod).get("Ready", {}).get("status") == "True"
 
 
 def _pods(engine: Engine, controller: str, node: str) -> list[Object]:

@@ -20,6 +20,7 @@ from typing import Any, TypeVar, cast
 from ansible_collections.slipway.platform.plugins.module_utils._base import command, files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import (
@@ -300,7 +301,7 @@ class Work:
                 raise self._not_ready(trouble)
             if now - said >= _LINE_EVERY:
                 said = now
-                self._progress(Passing(f"cluster {cluster.name}: waiting, {now - started:.0f}s: {trouble[0]}"))
+                self._progress(Passing(f"cluster {cluster.name}: waiting, {duration(now - started)}: {trouble[0]}"))
                 self._must_be_running()
             self._sleep(_POLL)
 

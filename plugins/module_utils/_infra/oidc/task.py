@@ -14,7 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import Result as Applied
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply, apply_to_nothing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import kubeconfig, permissions
@@ -56,7 +55,7 @@ def _permit(path: Path, people: tuple[permissions.Group, ...], namespaces: tuple
     if check and not path.exists():
         run = apply_to_nothing
     else:
-        client = Client(connect(path))
+        client = Client.open(path)
 
         def run(request: Request) -> Applied:
             return apply(client, request, progress)

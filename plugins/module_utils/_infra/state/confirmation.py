@@ -24,7 +24,7 @@ def record(store: Store | None, environment: str, action: str, by: str, now: dat
         if store is None:
             raise Unreachable("this machine has no kubeconfig for its cluster")
         action = action if len(action) <= _LONGEST else f"{action[:_LONGEST]}..."
-        entry = {"time": str(stamp(now)), "by": by, "user": _cluster_user(store), "action": action}
+        entry = {"time": stamp(now), "by": by, "user": _cluster_user(store), "action": action}
         _append(store, f"{now:%Y-%m}", json.dumps(entry).encode() + b"\n")
     except SlipwayError as error:
         raise type(error)(f"nothing was changed, because {environment} has a policy and this can't be recorded: {error.message}") from None

@@ -18,8 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import stor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, check_size
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.packing import PIECE
 
 FORMAT = stored.Format("document of an environment")
@@ -36,7 +35,6 @@ OPTION: dict[str, Any] = {
 }
 """The option ``store`` of modules; playbooks pass ``slipway.store``."""
 _ENVIRONMENT, _GROUP, _NAME = (f"slipway.platform/document-{part}" for part in ("environment", "group", "name"))
-_SECRET = BUILT_IN["", "v1", "Secret"]
 
 
 @dataclass(frozen=True)
@@ -62,15 +60,15 @@ class Store:
         """Return the store that the option ``store`` names, or None if there is no cluster yet."""
         if not option or not option["kubeconfig"] or not Path(option["kubeconfig"]).exists():
             return None
-        return cls(Client(connect(Path(option["kubeconfig"]))), option["namespace"], option["environment"])
+        return cls(Client.open(option["kubeconfig"]), option["namespace"], option["environment"])
 
     def read(self, group: str = "") -> list[Document]:
         """Return the documents of a group, or of all groups, by their names. This takes a single request."""
         labels = f"{_ENVIRONMENT}={self.environment}" + (f",{_GROUP}={group}" if group else "")
-        return sorted(map(_parse, self.client.find(_SECRET, self.namespace, labels=labels)), key=lambda each: each.name)
+        return sorted(map(_parse, self.client.find(SECRET, self.namespace, labels=labels)), key=lambda each: each.name)
 
     def get(self, group: str, name: str) -> Document | None:
-        found = self.client.get(_SECRET, self.namespace, self._secret(group, name))
+        found = self.client.get(SECRET, self.namespace, self._secret(group, name))
         return _parse(found) if found else None
 
     def write(self, group: str, name: str, content: bytes, seen: Document | None) -> Document:
@@ -78,10 +76,10 @@ class Store:
         if seen and seen.content == content:
             return seen
         secret = self._object(group, name, content)
-        path, what = _SECRET.path(self.namespace, secret["metadata"]["name"]), f"the document {group}/{name} of {self.environment}"
+        path, what = SECRET.path(self.namespace, secret["metadata"]["name"]), f"the document {group}/{name} of {self.environment}"
         try:
             if seen is None:
-                return _parse(self.client.create(_SECRET, secret))
+                return _parse(self.client.create(SECRET, secret))
             secret["metadata"]["resourceVersion"] = seen.version
             return _parse(self.client.request("PUT", path, body=secret, what=what, secret=True))
         except (Conflict, NotFound) as error:
@@ -90,7 +88,7 @@ class Store:
             raise Conflict(f"another run has just changed {what}; repeat this command") from None
 
     def delete(self, document: Document) -> None:
-        self.client.delete(_SECRET, self.namespace, self._secret(document.group, document.name))
+        self.client.delete(SECRET, self.namespace, self._secret(document.group, document.name))
 
     def _secret(self, group: str, name: str) -> str:
         return f"slipway-{self.environment}-{group}-{hashlib.sha256(name.encode()).hexdigest()[:16]}"

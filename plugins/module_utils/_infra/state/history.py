@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import stor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.packing import pack, unpack
 
 TYPE = "slipway.platform/release.v1"
@@ -36,7 +36,6 @@ _RELEASE, _REVISION, _STATUS = f"{_PREFIX}release", f"{_PREFIX}revision", f"{_PR
 _DIGEST, _RESTORES, _MESSAGE = f"{_PREFIX}digest", f"{_PREFIX}restores", f"{_PREFIX}message"
 _ROLLOUT, _AUTHOR, _CHANGES = f"{_PREFIX}rollout", f"{_PREFIX}author", f"{_PREFIX}changes"
 _PIECES, _PIECE_OF, _CREATED = f"{_PREFIX}pieces", f"{_PREFIX}piece-of-release", f"{_PREFIX}created"
-_SECRET = BUILT_IN["", "v1", "Secret"]
 _LONGEST = 500
 
 
@@ -83,7 +82,7 @@ def refuse_secret_values(manifests: Sequence[Object]) -> None:
 
 def read(client: Client, namespace: str, name: str) -> list[Revision]:
     """Return the revisions of a release, oldest first; none if the release or its namespace does not exist."""
-    found = client.find(_SECRET, namespace, labels=f"{_RELEASE}={name}")
+    found = client.find(SECRET, namespace, labels=f"{_RELEASE}={name}")
     revisions = sorted(client.map(lambda item: _parse(client, item), found), key=lambda revision: revision.number)
     return [_with_changes(r, revisions) if r.status == PENDING and not r.changes else r for r in revisions]
 
@@ -96,7 +95,7 @@ def _with_changes(revision: Revision, revisions: Sequence[Revision]) -> Revision
 
 def names(client: Client, namespace: str) -> list[str]:
     """Return the names of the releases in a namespace."""
-    return sorted({item["metadata"]["labels"][_RELEASE] for item in client.find(_SECRET, namespace, labels=_RELEASE)})
+    return sorted({item["metadata"]["labels"][_RELEASE] for item in client.find(SECRET, namespace, labels=_RELEASE)})
 
 
 def current(revisions: Sequence[Revision]) -> Revision | None:
@@ -232,12 +231,12 @@ def _create(client: Client, namespace: str, name: str, revision: Revision, creat
     annotations = {_DIGEST: revision.digest, _CHANGES: _listed(revision.changes)} | {key: str(value) for key, value in optional.items() if value}
     metadata = {"name": _name(name, number), "namespace": namespace, "labels": labels, "annotations": annotations}
     try:
-        client.create(_SECRET, _secret(metadata, first, TYPE_IN_PIECES if others else TYPE))
+        client.create(SECRET, _secret(metadata, first, TYPE_IN_PIECES if others else TYPE))
     except Conflict:
         raise Conflict(f"another run is releasing {name} in {namespace} at {client.host} right now (revision {number}); wait until it ends") from None
     for piece, content in enumerate(others, 2):
         metadata = {"name": _name(name, number, piece), "namespace": namespace, "labels": {_PIECE_OF: name, _REVISION: str(number)}}
-        client.create(_SECRET, _secret(metadata, content, TYPE_IN_PIECES))
+        client.create(SECRET, _secret(metadata, content, TYPE_IN_PIECES))
     return revision
 
 
@@ -253,17 +252,17 @@ def _secret(metadata: Object, content: bytes, kind: str) -> Object:
 def mark(client: Client, namespace: str, name: str, revision: Revision, status: str, message: str = "") -> None:
     """Record the status of a release, with an optional message."""
     annotations = {"annotations": {_MESSAGE: message[:_LONGEST]}} if message else {}
-    client.merge(_SECRET, namespace, _name(name, revision.number), {"metadata": {"labels": {_STATUS: status}, **annotations}})
+    client.merge(SECRET, namespace, _name(name, revision.number), {"metadata": {"labels": {_STATUS: status}, **annotations}})
 
 
 def keep_rollout(client: Client, namespace: str, name: str, revision: Revision, state: str) -> Revision | None:
     """Store the state of a rollout. Return None, and store nothing, if another run has changed the revision since it was read."""
-    metadata = (client.get(_SECRET, namespace, _name(name, revision.number)) or {}).get("metadata")
+    metadata = (client.get(SECRET, namespace, _name(name, revision.number)) or {}).get("metadata")
     if not metadata or (metadata["labels"].get(_STATUS), metadata["annotations"].get(_ROLLOUT, "")) != (revision.status, revision.rollout):
         return None
     if state != revision.rollout:
         try:
-            client.merge(_SECRET, namespace, metadata["name"], {"metadata": {"resourceVersion": metadata["resourceVersion"], "annotations": {_ROLLOUT: state}}})
+            client.merge(SECRET, namespace, metadata["name"], {"metadata": {"resourceVersion": metadata["resourceVersion"], "annotations": {_ROLLOUT: state}}})
         except Conflict:
             return None
     return replace(revision, rollout=state)
@@ -281,7 +280,7 @@ def finish(client: Client, namespace: str, name: str, revision: Revision) -> int
     revision = next(r for r in revisions if r.number == revision.number)
     for other in (r for r in pending(revisions) if r.number < revision.number and r.changes & revision.changes):
         # First, so that even after a killed run, the end of an earlier rollout can't undo this release.
-        client.merge(_SECRET, namespace, _name(name, other.number), {"metadata": {"annotations": {_CHANGES: _listed(other.changes - revision.changes)}}})
+        client.merge(SECRET, namespace, _name(name, other.number), {"metadata": {"annotations": {_CHANGES: _listed(other.changes - revision.changes)}}})
     serving, now, manifests = replace(revision, status=DEPLOYED), current(revisions), standing(revisions, [revision])
     if now and (now.number > revision.number or parts.changed(manifests, revision.manifests)):
         serving = _create(client, namespace, name, replace(serving, number=_next(revisions), digest=digest_of(manifests), manifests=manifests))
@@ -310,7 +309,7 @@ def _trim(client: Client, namespace: str, name: str, revisions: Sequence[Revisio
 
 def _delete(client: Client, namespace: str, name: str, revision: Revision) -> None:
     for piece in range(revision.pieces, 0, -1):  # the first Secret counts the others, so it goes last: an interrupted run leaves none behind
-        client.delete(_SECRET, namespace, _name(name, revision.number, piece))
+        client.delete(SECRET, namespace, _name(name, revision.number, piece))
 
 
 def _name(name: str, number: int, piece: int = 1) -> str:
@@ -323,7 +322,7 @@ def _parse(client: Client, item: Object) -> Revision:
     item = FORMAT.open(item, item.get("type", "").removeprefix("slipway.platform/release."), f"Secret {metadata['namespace']}/{metadata['name']}")
     labels, annotations = metadata["labels"], metadata.get("annotations") or {}
     name, number, pieces = labels[_RELEASE], int(labels[_REVISION]), int(annotations.get(_PIECES, "1"))
-    found = [item, *(client.get(_SECRET, metadata["namespace"], _name(name, number, piece)) for piece in range(2, pieces + 1))]
+    found = [item, *(client.get(SECRET, metadata["namespace"], _name(name, number, piece)) for piece in range(2, pieces + 1))]
     manifests = unpack([base64.b64decode(secret["data"]["release"]) for secret in found if secret])
     return Revision(
         number,

@@ -14,8 +14,7 @@ from dataclasses import replace
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence as _fence
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.fence import Fence, News
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.lease import Lease, Run, describe, holder
 
 RENEWAL_SECONDS = 2.0

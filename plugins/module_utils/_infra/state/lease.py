@@ -14,13 +14,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.fence impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
 DURATION = 30
 """Seconds after which a Lease without renewal expires."""
 _PAUSE = 0.5
-_LEASE = BUILT_IN["coordination.k8s.io", "v1", "Lease"]
+_LEASE = BY_NAME["Lease"]
 _WHO, _PURPOSE = "slipway.platform/holder", "slipway.platform/purpose"
 _TAKEOVERS = "takeovers"
 

@@ -18,21 +18,22 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object, pod_of
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    CONFIG_MAP,
+    CRON_JOB,
+    DEPLOYMENT,
+    NETWORK_POLICY,
+    POD,
+    Kind,
+    Object,
+    pod_of,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
-_OURS = "app.kubernetes.io/managed-by=slipway"
-_LIVE = (
-    BUILT_IN["apps", "v1", "Deployment"],
-    BUILT_IN["batch", "v1", "CronJob"],
-    BUILT_IN["", "v1", "Pod"],
-    BUILT_IN["", "v1", "ConfigMap"],
-    BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"],
-    Kind("gateway.networking.k8s.io", "v1", "HTTPRoute", "httproutes", True),
-)
+_LIVE = (DEPLOYMENT, CRON_JOB, POD, CONFIG_MAP, NETWORK_POLICY)
 
 
 @dataclass(frozen=True)
@@ -45,7 +46,7 @@ class Needs:
     def uses(self) -> set[tuple[str, str]]:
         """Each service with each Secret without which its pods can't start."""
         pods = filter(None, map(pod_of, self.manifests))
-        return {(((pod.get("metadata") or {}).get("labels") or {}).get(NAME, ""), name) for pod in pods for name in _secrets(pod.get("spec"))}
+        return {(labels.of(pod).get(labels.NAME, ""), name) for pod in pods for name in _secrets(pod.get("spec"))}
 
     @property
     def secrets(self) -> set[str]:
@@ -84,7 +85,7 @@ def read(client: Client, namespaces: Iterable[str]) -> dict[str, Needs]:
 
 def _read(client: Client, namespace: str) -> Needs:
     recorded = [m for name in history.names(client, namespace) for revision in protected(history.read(client, namespace, name)) for m in revision.manifests]
-    return Needs((*recorded, *live(client, namespace, _LIVE, _OURS)))
+    return Needs((*recorded, *live(client, namespace, _LIVE, labels.OURS)))
 
 
 def live(client: Client, namespace: str, kinds: Sequence[Kind], labels: str = "") -> list[Object]:
@@ -121,12 +122,12 @@ def _secrets(value: Any) -> Iterator[str]:
 
 def namespace_of(peer: Object) -> str:
     """Return the namespace that a peer of a NetworkPolicy names, or ""."""
-    return str(((peer.get("namespaceSelector") or {}).get("matchLabels") or {}).get("kubernetes.io/metadata.name", ""))
+    return str(((peer.get("namespaceSelector") or {}).get("matchLabels") or {}).get(labels.NAMESPACE_NAME, ""))
 
 
 def service_of(selecting: Object) -> str:
     """Return the service whose pods a NetworkPolicy's specification or one of its peers selects, or ""."""
-    return str(((selecting.get("podSelector") or {}).get("matchLabels") or {}).get(NAME, ""))
+    return str(((selecting.get("podSelector") or {}).get("matchLabels") or {}).get(labels.NAME, ""))
 
 
 def admitted(policy: Object) -> set[tuple[str, str]]:

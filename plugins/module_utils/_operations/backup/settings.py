@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import known
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import period
 
 NAME = "slipway_backups"
 FOLDER = ".slipway-backups"
@@ -60,7 +61,6 @@ VARIABLE: dict[str, Any] = {
 }
 """The keys of ``slipway_backups``."""
 
-_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
 _LABEL = r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"
 _REGION = (r"[a-z]{2,4}(-[a-z]+)+-[0-9]+", "a region of AWS, such as eu-west-1")
 _FORMS = {
@@ -260,14 +260,6 @@ def _registry(settings: Mapping[str, Any], project_dir: Path) -> Registry | None
         raise InvalidInput(f"{NAME}.registry.host: write a registry, or a folder in it, such as registry.example.com/backups, without https:// and login")
     ca_file, auth_file = (project_dir / Path(given[name]).expanduser() if given[name] else None for name in ("ca_file", "auth_file"))
     return Registry(given["host"], ca_file, auth_file, given["profile"])
-
-
-def period(text: str, where: str) -> timedelta:
-    """Convert a text such as 15s, 1m, 1h, 35d or 2w."""
-    found = re.fullmatch(r"([1-9][0-9]{0,5})([smhdw])", text)
-    if not found:
-        raise InvalidInput(f"{where} is {text!r}: write a whole number above 0 with s, m, h, d or w, such as 90s or 14d")
-    return timedelta(seconds=int(found[1]) * _SECONDS[found[2]])
 
 
 def _days(text: str, where: str) -> timedelta:

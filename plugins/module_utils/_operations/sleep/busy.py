@@ -9,11 +9,10 @@ from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import JOB, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.switches import Scope
 
-_POD, _JOB = BUILT_IN["", "v1", "Pod"], BUILT_IN["batch", "v1", "Job"]
 _DRILL = timedelta(hours=6)  # no job of a pipeline lasts longer: older pods are those of a drill that was killed
 
 
@@ -31,11 +30,11 @@ def lasting(client: Client, scope: Scope, now: datetime) -> Iterator[str]:
 
 def jobs(client: Client, scope: Scope) -> list[str]:
     """Return the Jobs that have not ended, whoever started them."""
-    return [_name(job) for namespace in scope.namespaces for job in client.find(_JOB, namespace) if ready.verdict(job).state == "waiting"]
+    return [_name(job) for namespace in scope.namespaces for job in client.find(JOB, namespace) if ready.verdict(job).state == "waiting"]
 
 
 def living(client: Client, namespace: str, labels: str = "") -> list[Object]:
-    return client.find(_POD, namespace, labels, "status.phase!=Succeeded,status.phase!=Failed")
+    return client.find(POD, namespace, labels, "status.phase!=Succeeded,status.phase!=Failed")
 
 
 def _name(live: Object) -> str:

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ASLEEP
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.admission import NOTHING
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import MARKER
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.switches import DEPLOYMENT
 
 _AT_ONCE = 100  # names that DisableAlarmActions and EnableAlarmActions accept
 
@@ -25,8 +25,7 @@ def mark(client: Client, namespace: str) -> bool:
     security = {"allowPrivilegeEscalation": False, "runAsNonRoot": True, "capabilities": {"drop": ["ALL"]}, "seccompProfile": {"type": "RuntimeDefault"}}
     container = {"name": "none", "image": NOTHING, "securityContext": security}
     spec = {"replicas": 0, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": {"containers": [container]}}}
-    metadata = {"name": MARKER, "namespace": namespace, "labels": labels}
-    client.create(DEPLOYMENT, {"apiVersion": DEPLOYMENT.api_version, "kind": DEPLOYMENT.kind, "metadata": metadata, "spec": spec})
+    client.create(DEPLOYMENT, DEPLOYMENT.manifest(MARKER, namespace, labels, spec=spec))
     return True
 
 

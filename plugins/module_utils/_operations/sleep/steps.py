@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import schedule, wait
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import matching
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import ASLEEP, AWAKE, FALLING, WAKING, Night, Switch
@@ -44,7 +45,7 @@ class Sleeper:
         if night.phase != ASLEEP and (reasons := list(busy.lasting(client, self.scope, self.clock.now()))):
             raise Busy(f"{self.store.environment} can't sleep yet, so nothing was changed: {'; '.join(reasons)}", **NOT_YET)
         if night.phase in (AWAKE, WAKING):  # an interrupted morning may have stated the end of its night
-            night = replace(night, phase=FALLING, since=str(stamp(self.clock.now())), by=by, images=tuple(images), earlier=self._ended(night))
+            night = replace(night, phase=FALLING, since=stamp(self.clock.now()), by=by, images=tuple(images), earlier=self._ended(night))
         # The first record of an object counts: later, its number of pods may be that of a start that was interrupted.
         found = {str(one): one for one in (*switches.find(client, self.scope), *night.switches)}
         alarms = sorted({*night.alarms, *(self.alarms.loud() if self.alarms else ())})
@@ -119,7 +120,7 @@ class Sleeper:
     # --- parts
 
     def _ended(self, night: Night) -> tuple[tuple[str, str], ...]:
-        return tuple((str(stamp(begin)), str(stamp(end))) for begin, end in night.spans(self.clock.now())[-_EARLIER:])
+        return tuple((stamp(begin), stamp(end)) for begin, end in night.spans(self.clock.now())[-_EARLIER:])
 
     def _begun(self) -> Night:
         night = sleep_record.read(self.store)
@@ -144,7 +145,7 @@ class Sleeper:
 
     def _pods(self, switch: Switch) -> list[str]:
         live = switches.read(self.store.client, switch)
-        labels = ",".join(f"{key}={value}" for key, value in live["spec"]["selector"].get("matchLabels", {}).items()) if live else ""
+        labels = matching(live["spec"]["selector"].get("matchLabels", {})) if live else ""
         return [pod["metadata"]["name"] for pod in busy.living(self.store.client, switch.namespace, labels)] if labels else []
 
     def _until_none(self, look: Callable[[], list[str]], what: str, seconds: float) -> list[str]:

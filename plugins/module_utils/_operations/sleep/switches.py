@@ -10,15 +10,23 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, FLUX_TREE, KUSTOMIZATION, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    CRON_JOB,
+    DEPLOYMENT,
+    FLUX_TREE,
+    KUSTOMIZATION,
+    STATEFUL_SET,
+    Kind,
+    Object,
+)
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME, OURS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import Switch
 
 PULLER, JOBS, SERVICES, DATABASES, ADDONS = "controller", "jobs", "services", "databases", "add-ons"
-DEPLOYMENT, _STATEFUL_SET = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["apps", "v1", "StatefulSet"]
-_CRON_JOB = BUILT_IN["batch", "v1", "CronJob"]
-_OF_SERVICES, _OF_ROLES, _OF_BACKUPS = "app.kubernetes.io/managed-by=slipway", "applyset.kubernetes.io/part-of", "app.kubernetes.io/name=backup"
+_OF_BACKUPS = f"{NAME}=backup"
 _SKIP = "argocd.argoproj.io/skip-reconcile"  # Argo CD's user guide, "Skip Application Reconcile"
 
 
@@ -67,14 +75,14 @@ def released_down(client: Client, scope: Scope, since: datetime) -> set[tuple[st
     """Return kind, namespace and name of each object that a release since then has suspended or left without pods. The morning must not undo that."""
     now = history.current(history.read(client, scope.namespace, scope.namespace))
     manifests = now.manifests if now and now.created and datetime.fromisoformat(now.created) >= since else ()
-    turned = (each for each in manifests if each["kind"] in (DEPLOYMENT.kind, _STATEFUL_SET.kind, _CRON_JOB.kind))
+    turned = (each for each in manifests if each["kind"] in (DEPLOYMENT.kind, STATEFUL_SET.kind, CRON_JOB.kind))
     return {(each["kind"], scope.namespace, each["metadata"]["name"]) for each in turned if not _level(each)}
 
 
 def _objects(client: Client, scope: Scope) -> Iterator[tuple[str, Object]]:
-    places = [(JOBS, _CRON_JOB, scope.namespace, _OF_SERVICES), *((JOBS, _CRON_JOB, namespace, _OF_BACKUPS) for namespace in scope.namespaces)]
-    places += [(SERVICES, kind, scope.namespace, _OF_SERVICES) for kind in (DEPLOYMENT, _STATEFUL_SET)]
-    places += [(DATABASES, kind, namespace, _OF_ROLES) for namespace in scope.servers for kind in (DEPLOYMENT, _STATEFUL_SET)]
+    places = [(JOBS, CRON_JOB, scope.namespace, OURS), *((JOBS, CRON_JOB, namespace, _OF_BACKUPS) for namespace in scope.namespaces)]
+    places += [(SERVICES, kind, scope.namespace, OURS) for kind in (DEPLOYMENT, STATEFUL_SET)]
+    places += [(DATABASES, kind, namespace, PART_OF) for namespace in scope.servers for kind in (DEPLOYMENT, STATEFUL_SET)]
     if scope.puller:
         yield PULLER, _puller(client, Switch(PULLER, **{key: scope.puller[key] for key in ("api_version", "kind", "namespace", "name")}, awake=1, asleep=0))
         if scope.puller["kind"] == KUSTOMIZATION.kind:  # those of the services work on without the one that has created them

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
@@ -103,7 +103,7 @@ class Client:
         if not said:
             return ""
         now = self.clock.now()
-        return f"{now + timedelta(seconds=wait_of(said, now.timestamp())):%Y-%m-%dT%H:%M:%SZ}"
+        return stamp(now + timedelta(seconds=wait_of(said, now.timestamp())))
 
     def _fresh_nonce(self) -> str:
         if not self._nonce:

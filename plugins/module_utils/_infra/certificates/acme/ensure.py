@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files, lock
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.messages import Transport
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
@@ -29,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate, describe
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.held import Held
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Pair, stamp, text
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.report import Pair, text
 
 
 @dataclass(frozen=True)

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CERTIFICATES
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
@@ -53,9 +54,9 @@ def status(listed: Listed, signed: bool, certificate: Certificate, now: datetime
     if not issuers.same_name(listed.issuer, certificate.issuer) or not signed:
         raise NoStatus("the list is not signed by the issuer of the certificate")
     if parsed.last_update_utc - skew > now:
-        raise NoStatus(f"the list is dated in the future: {parsed.last_update_utc:%Y-%m-%dT%H:%M:%SZ}")
+        raise NoStatus(f"the list is dated in the future: {stamp(parsed.last_update_utc)}")
     if parsed.next_update_utc is not None and parsed.next_update_utc + skew < now:
-        raise NoStatus(f"the list was valid until {parsed.next_update_utc:%Y-%m-%dT%H:%M:%SZ}")
+        raise NoStatus(f"the list was valid until {stamp(parsed.next_update_utc)}")
     scope = _extension(parsed, x509.IssuingDistributionPoint)
     others = (scope.only_contains_user_certs if certificate.is_ca else scope.only_contains_ca_certs) if scope is not None else False
     if others or (scope is not None and scope.only_contains_attribute_certs):

@@ -15,6 +15,7 @@ from datetime import UTC, datetime, timedelta
 from functools import lru_cache
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import names, signers, verify
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
@@ -92,10 +93,10 @@ def _problem(
     if begins is not None and begins > ends:
         return Problem("never_valid", f"{who} expires before it becomes valid: {stamp(begins)} to {stamp(ends)}")
     if now > ends:
-        return Problem("expired", f"{who} expired {duration(now - ends)} ago, at {stamp(ends)}")
+        return Problem("expired", f"{who} expired {duration(now - ends, units=2)} ago, at {stamp(ends)}")
     if begins is not None and begins - now > skew:
-        return Problem("not_yet_valid", f"{who} is not valid before {stamp(begins)}, in {duration(begins - now)}")
-    left = f"{who} expires in {duration(ends - now)}, at {stamp(ends)}"
+        return Problem("not_yet_valid", f"{who} is not valid before {stamp(begins)}, in {duration(begins - now, units=2)}")
+    left = f"{who} expires in {duration(ends - now, units=2)}, at {stamp(ends)}"
     if now >= critical_at:
         return Problem("expires_soon", f"{left}; {_limit(limits.critical, certificate)} is critical")
     if now >= warning_at and window:
@@ -119,15 +120,6 @@ def _roots(certificates: tuple[Certificate, ...]) -> Roots:
     return Roots(certificates, partial=True)
 
 
-def duration(span: timedelta) -> str:
-    """Format a duration in its two largest units: ``12 d 3 h``, ``4 min 0 s``."""
-    seconds = max(int(span.total_seconds()), 0)
-    days, hours, minutes = seconds // 86400, seconds // 3600 % 24, seconds // 60 % 60
-    if days:
-        return f"{days} d {hours} h"
-    return f"{hours} h {minutes} min" if hours else f"{minutes} min {seconds % 60} s"
-
-
 def _before(moment: datetime, span: timedelta) -> datetime:
     """Subtract a duration from a time. Return the earliest possible time if the result is out of range."""
     try:
@@ -137,7 +129,7 @@ def _before(moment: datetime, span: timedelta) -> datetime:
 
 
 def _limit(threshold: Threshold, certificate: Certificate) -> str:
-    return f"{duration(threshold.left(certificate.lifetime))} or less"
+    return f"{duration(threshold.left(certificate.lifetime), units=2)} or less"
 
 
 def _outside_path(chain: Iterable[Certificate], matters: tuple[Certificate, ...], limits: Thresholds, now: datetime) -> Iterable[Problem]:

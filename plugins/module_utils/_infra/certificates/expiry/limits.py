@@ -8,6 +8,7 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Threshold, Thresholds
 
@@ -53,6 +54,4 @@ def _number(written: Any, key: str, where: str) -> float:
 def _known(written: Any, keys: tuple[str, ...], where: str) -> None:
     if not isinstance(written, Mapping):
         raise InvalidInput(f"{where}: write a mapping with the keys {' and '.join(keys)}")
-    for key in written:
-        if key not in keys:
-            raise InvalidInput(f"{where}.{key}: unknown key; known are {' and '.join(keys)}")
+    check_keys(written, keys, where)

@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from hashlib import sha1
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
@@ -72,9 +73,9 @@ def status(answer: bytes, asked: ocsp.OCSPRequest, issuer: Certificate, now: dat
     if not any(_signed(response, signer) for signer in _signers(response, issuer, now, skew)):
         raise NoStatus("the response is not signed by an authorized responder")
     if single.this_update_utc - skew > now:
-        raise NoStatus(f"the response is dated in the future: {single.this_update_utc:%Y-%m-%dT%H:%M:%SZ}")
+        raise NoStatus(f"the response is dated in the future: {stamp(single.this_update_utc)}")
     if single.next_update_utc is not None and single.next_update_utc + skew < now:
-        raise NoStatus(f"the response was valid until {single.next_update_utc:%Y-%m-%dT%H:%M:%SZ}")
+        raise NoStatus(f"the response was valid until {stamp(single.next_update_utc)}")
     if single.certificate_status is ocsp.OCSPCertStatus.UNKNOWN:
         raise NoStatus("it does not know this certificate (unknown)")
     reason = single.revocation_reason.value if single.revocation_reason else ""

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.request import getproxies_environment
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.endpoint_spec import Endpoint, endpoints
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.limits import thresholds
@@ -241,9 +241,7 @@ def _file(written: Any, where: str) -> Mapping[str, Any]:
         raise InvalidInput(f"{where}.exclude: it applies to all sources; write it beside files, or in an inventory as certificates_exclude")
     if written.get("key_file") and is_pattern(written["path"]):
         raise InvalidInput(f"{where}.key_file: a key belongs to a single file, but {written['path']} is a pattern; list the keys in files instead")
-    unknown = [str(key) for key in written if key not in known]
-    if unknown:
-        raise InvalidInput(f"{where}.{unknown[0]}: unknown key; {did_you_mean(unknown[0], known)}")
+    check_keys(written, known, where)
     return written
 
 

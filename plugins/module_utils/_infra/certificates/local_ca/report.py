@@ -5,9 +5,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from datetime import datetime
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.certificate import Certificate
 
 
@@ -76,7 +76,3 @@ def text(name: str, facts: Certificate | None, fault: str = "", made: bool = Fal
     serial = "(not issued yet)" if made else facts.serial
     lines = [f"{name}: {stamp(facts.not_before)} to {stamp(facts.not_after)}, serial {serial}{f', {fault}' if fault else ''}", *names, *facts.usages]
     return "\n  ".join(lines) + "\n"
-
-
-def stamp(moment: datetime) -> str:
-    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")

@@ -9,11 +9,10 @@ from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.plan import Step
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims, exchange
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import CLAIM
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.kinds import Volume
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import carry as program
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Part, kind_of

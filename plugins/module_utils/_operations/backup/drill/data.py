@@ -67,7 +67,7 @@ class Data:
                 self.copies[each.part], each.rto = copy, self.outcome.recovery - before
 
     def _examine(self, kind: Kind, each: Measured, point: Point) -> None:
-        each.point, copy = point.name or str(stamp(point.at)), self.copies[each.part]
+        each.point, copy = point.name or stamp(point.at), self.copies[each.part]
         with self._step("Comparing", "content", [each]):
             if point.fingerprint is None:
                 raise NotFound(f"the point {each.point} has no fingerprint of its source to compare with: run backup.yml")

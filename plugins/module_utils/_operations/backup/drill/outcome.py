@@ -17,8 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Finding, Verdict, attention
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import duration
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Fingerprint, Item, Part, differences
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Folder, Objectives
@@ -227,4 +227,4 @@ def _rounded(seconds: float | None) -> float | None:
 
 
 def _time(seconds: float | None) -> str:
-    return "-" if seconds is None else duration(math.ceil(seconds))
+    return "-" if seconds is None else exact(seconds)

@@ -16,17 +16,22 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import afterwards
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, Conflict, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    BY_NAME,
+    NAMESPACE,
+    NETWORK_POLICY,
+    POD,
+    Object,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import ready_within
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import MANAGED_BY
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.store import RESTRICTED
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.twins import FENCE, OPEN_PORT, TWIN
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access
 
-POD = BUILT_IN["", "v1", "Pod"]
 DRILL = "slipway.platform/drill"
 """Label of the namespace, with a random name for each drill."""
 ALIVE = "slipway.platform/alive"
@@ -43,7 +48,7 @@ class Sandbox:
 
     def put(self, manifest: Object) -> Object:
         """Apply an object. This is the drill's only way to write one, so nothing gets into another namespace."""
-        kind = BUILT_IN[(*split_api_version(manifest["apiVersion"]), manifest["kind"])]
+        kind = BY_NAME[manifest["kind"]]
         return self.client.apply(kind, manifest | {"metadata": manifest["metadata"] | {"namespace": self.namespace}}).object
 
     def stop(self) -> None:
@@ -63,7 +68,7 @@ def policy() -> Object:
         {"to": [{"podSelector": {"matchLabels": {TWIN: FENCE}}}], "ports": [{"port": OPEN_PORT, "protocol": "TCP"}]},
     ]
     spec = {"podSelector": {}, "policyTypes": ["Ingress", "Egress"], "ingress": [{"from": [{"podSelector": {}}]}], "egress": egress}
-    return {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "closed"}, "spec": spec}
+    return NETWORK_POLICY.manifest("closed", spec=spec)
 
 
 @contextmanager
@@ -96,10 +101,11 @@ def _deleting(kubectl: Kubectl, own: str) -> str:
 
 def _clear(client: Client, name: str, clock: Clock, progress: Progress) -> None:
     """Delete the namespace of a drill that has ended, and wait until it is gone."""
-    until = clock.monotonic() + _DELETION_SECONDS
-    while found := client.get(NAMESPACE, None, name):
+    for _ in clock.poll(_DELETION_SECONDS, 0.5):
+        if not (found := client.get(NAMESPACE, None, name)):
+            return
         metadata = found["metadata"]
-        if DRILL not in (metadata.get("labels") or {}):
+        if DRILL not in labels.of(found):
             raise Conflict(f"the namespace {name} exists, and no drill made it. A drill deletes its namespace, so move its content elsewhere, and delete it")
         if not metadata.get("deletionTimestamp"):
             sign = (metadata.get("annotations") or {}).get(ALIVE)
@@ -107,9 +113,8 @@ def _clear(client: Client, name: str, clock: Clock, progress: Progress) -> None:
                 raise _busy(name)
             progress(f"deleting the namespace {name}, which a drill has left behind")
             client.delete(NAMESPACE, None, name, uid=metadata["uid"])
-        if clock.monotonic() > until:
-            raise NotReady(f"the namespace {name} of an earlier drill is still being deleted; see why with: kubectl describe namespace {name}")
-        clock.sleep(0.5)
+    step = f"see why with: kubectl describe namespace {name}"
+    raise NotReady(f"the namespace {name} of an earlier drill is still being deleted; {step}")
 
 
 def _busy(name: str) -> Busy:

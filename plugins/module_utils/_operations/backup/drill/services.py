@@ -13,19 +13,27 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrations, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    BY_NAME,
+    CRON_JOB,
+    DEPLOYMENT,
+    JOB,
+    NETWORK_POLICY,
+    POD,
+    SECRET,
+    SERVICE,
+    STATEFUL_SET,
+    Object,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, NAME
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import twins
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import POD, Sandbox
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import Sandbox
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.twins import Original
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Part
 
-_SERVICE, _JOB, _POLICY = BUILT_IN["", "v1", "Service"], BUILT_IN["batch", "v1", "Job"], BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
-_DEPLOYMENT, _STATEFUL_SET = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["apps", "v1", "StatefulSet"]
-_SECRET, _CRON_JOB = BUILT_IN["", "v1", "Secret"], BUILT_IN["batch", "v1", "CronJob"]
 _ADDRESS = re.compile(r"[0-9.]+|.*:.*")
 _LOGIN = {"PGUSER": "username", "PGPASSWORD": "password", "PGDATABASE": "database"}
 _IN_CLUSTER = re.compile(r"([a-z0-9-]+)\.([a-z0-9-]+)\.svc(\.cluster\.local)?")
@@ -47,7 +55,7 @@ class Released:
 
 def read(client: Client, namespace: str, wanted: Collection[str], left_out: Collection[str]) -> Released:
     """Read the services that are ``wanted``, and all that they call."""
-    deployments, jobs, policies = client.map(lambda kind: client.find(kind, namespace, labels=labels.selector("")), (_DEPLOYMENT, _JOB, _POLICY))
+    deployments, jobs, policies = client.map(lambda kind: client.find(kind, namespace, labels=labels.selector("")), (DEPLOYMENT, JOB, NETWORK_POLICY))
     deployments = primaries.serving(deployments, primaries.lookup(client, namespace))
     web = {labels.of(each)[labels.NAME]: each for each in deployments if labels.of(labels.template(each)).get(labels.COMPONENT) == "service"}
     names = with_callees(wanted, policies, web.keys() - set(left_out))
@@ -81,7 +89,7 @@ def host_of(setting: Object) -> str:
 
 
 def _original(client: Client, namespace: str, name: str, workload: Object) -> Original:
-    service = client.get(_SERVICE, namespace, name)
+    service = client.get(SERVICE, namespace, name)
     return Original(namespace, name, labels.template(workload)["spec"], service["spec"]["ports"] if service else ())
 
 
@@ -105,10 +113,10 @@ def _image(workload: Object) -> str:
 def _server(client: Client, host: str) -> Original | None:
     """Return the workload behind a Service of the cluster, without its exporter of metrics; None for another host."""
     named = _IN_CLUSTER.fullmatch(host)
-    service = client.get(_SERVICE, named[2], named[1]) if named else None
+    service = client.get(SERVICE, named[2], named[1]) if named else None
     if not (named and service and service["spec"].get("selector")):
         return None
-    for workload in needs.live(client, named[2], (_DEPLOYMENT, _STATEFUL_SET)):
+    for workload in needs.live(client, named[2], (DEPLOYMENT, STATEFUL_SET)):
         template = labels.template(workload)
         if selects({"matchLabels": service["spec"]["selector"]}, labels.of(template)) and "volumeClaimTemplates" not in workload["spec"]:
             return Original(named[2], named[1], template["spec"] | {"containers": template["spec"]["containers"][:1]}, service["spec"]["ports"])
@@ -117,14 +125,14 @@ def _server(client: Client, host: str) -> Original | None:
 
 def _settings(client: Client, originals: Sequence[Original]) -> Settings:
     keys = sorted({(each.namespace, kind, name) for each in originals for kind, name in each.reads})
-    found = client.map(lambda key: client.get(BUILT_IN["", "v1", key[1]], key[0], key[2]), keys)
+    found = client.map(lambda key: client.get(BY_NAME[key[1]], key[0], key[2]), keys)
     return {key: live for key, live in zip(keys, found, strict=True) if live}  # a pod names a missing one, unless it is optional
 
 
 def unsaved(client: Client, namespace: str, saved: Saved) -> list[str]:
     """Return the Secrets that running services read from the secret store, and that the backups lack or have with other values."""
-    used = needs.Needs(tuple(needs.live(client, namespace, (_DEPLOYMENT, _CRON_JOB), labels.selector("")))).secrets
-    live = {each["metadata"]["name"]: _decoded(each) for each in client.find(_SECRET, namespace, NAME)}
+    used = needs.Needs(tuple(needs.live(client, namespace, (DEPLOYMENT, CRON_JOB), labels.selector("")))).secrets
+    live = {each["metadata"]["name"]: _decoded(each) for each in client.find(SECRET, namespace, NAME)}
     return sorted(name for name in used & live.keys() if saved.get((namespace, name)) != live[name])
 
 

@@ -13,13 +13,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.task import changing
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
@@ -35,7 +33,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, opened
 
 _NAMED = 5
-_ENVIRONMENT = "slipway.platform/environment"
 
 
 @dataclass(frozen=True)
@@ -56,7 +53,7 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
     _check(params)
     outcome = Outcome(given.environment, "person" if given.key else "environment", context.clock, context.clock.now())
     outcome.parts = [Measured(part) for _, same in by_kind(declared(context.results), context) for part in same]
-    client = Client(connect(context.kubeconfig))
+    client = Client.open(context.kubeconfig)
     context = replace(context, store=_store(given, outcome, progress))
     secrets = _look(client, context, backend, params, outcome)
     if check_mode:
@@ -126,7 +123,7 @@ def searched(backend: StateBackend, own: Sequence[str], client: Client, known: C
     """
     found = {backend.services_namespace, *own}
     if backend.provider != "existing" and backend.lease in ("", backend.environment) and not backend.host:
-        every = {each["metadata"]["name"]: claims.labels_of(each).get(_ENVIRONMENT, "") for each in client.find(NAMESPACE)}
+        every = {each["metadata"]["name"]: labels.of(each).get(labels.ENVIRONMENT, "") for each in client.find(NAMESPACE)}
         guests = {*every.values(), *known} - {"", backend.environment}
         found |= {name for name, owner in every.items() if owner not in guests and not name.endswith(tuple(f"-{guest}" for guest in guests))}
     return sorted(found - {""})

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.pod import SECURITY
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, SERVICE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER, RESTRICTED_POD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN
 
 TWIN = "slipway.platform/twin"
@@ -109,12 +109,12 @@ def pod(original: Original, claims: Mapping[str, str], addresses: Mapping[str, s
         "terminationGracePeriodSeconds": 1,
         "volumes": [_volume(each, claims) for each in spec.get("volumes") or ()],
     }
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": original.twin, "labels": {TWIN: original.twin}}, "spec": spec}
+    return POD.manifest(original.twin, labels={TWIN: original.twin}, spec=spec)
 
 
 def service(original: Original) -> Object:
     ports = [{key: value for key, value in port.items() if key != "nodePort"} for port in original.ports]
-    return {"apiVersion": "v1", "kind": "Service", "metadata": {"name": original.twin}, "spec": {"selector": {TWIN: original.twin}, "ports": ports}}
+    return SERVICE.manifest(original.twin, spec={"selector": {TWIN: original.twin}, "ports": ports})
 
 
 def settings(live: Object, data: Mapping[str, str]) -> Object:
@@ -127,14 +127,14 @@ def tools(live: Object) -> Original:
     """Reduce the pod of PostgreSQL's server or client to what ``fence`` needs. Its image has BusyBox and psql, and every environment has it."""
     kept = {key: live["spec"][key] for key in ("imagePullSecrets", "nodeSelector", "securityContext", "tolerations") if key in live["spec"]}
     if "openshift.io/scc" in (live["metadata"].get("annotations") or {}):  # OpenShift has chosen the user, for that namespace only
-        kept["securityContext"] = {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}}
+        kept["securityContext"] = RESTRICTED_POD
     return Original(live["metadata"]["namespace"], FENCE, kept | {"containers": [_tool(FENCE, live["spec"]["containers"][0]["image"], _LISTEN)]})
 
 
 def fence(original: Original) -> Object:
     """Return the pod at which each twin tries the network policy before it starts. ``original``: from ``tools``."""
     spec = original.spec | {"automountServiceAccountToken": False, "imagePullSecrets": _pulling(original), "terminationGracePeriodSeconds": 1}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": FENCE, "labels": {TWIN: FENCE}}, "spec": spec}
+    return POD.manifest(FENCE, labels={TWIN: FENCE}, spec=spec)
 
 
 def _pulling(original: Original) -> list[Object]:
@@ -142,7 +142,8 @@ def _pulling(original: Original) -> list[Object]:
 
 
 def _tool(name: str, image: str, script: str, *arguments: str) -> Object:
-    return {"name": name, "image": image, "command": ["busybox", "sh", "-c", script, *arguments], "resources": _SMALL, "securityContext": SECURITY}
+    argv = ["busybox", "sh", "-c", script, *arguments]
+    return {"name": name, "image": image, "command": argv, "resources": _SMALL, "securityContext": RESTRICTED_CONTAINER}
 
 
 def _volume(volume: Object, claims: Mapping[str, str]) -> Object:

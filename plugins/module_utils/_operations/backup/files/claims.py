@@ -10,19 +10,28 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    CLAIM,
+    CRON_JOB,
+    DAEMON_SET,
+    DEPLOYMENT,
+    POD,
+    STATEFUL_SET,
+    Object,
+    pod_of,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access
 
-CLAIM, POD = (BUILT_IN["", "v1", kind] for kind in ("PersistentVolumeClaim", "Pod"))
 PART = "slipway.platform/part"
 """Label of all that is made to save or restore a part."""
 COPY = "slipway.platform/copy"
 """Label of a claim that holds a restored copy, or the old data."""
 
-_WORKLOADS = (*(BUILT_IN["apps", "v1", kind] for kind in ("Deployment", "StatefulSet", "DaemonSet")), BUILT_IN["batch", "v1", "CronJob"])
+_WORKLOADS = (DEPLOYMENT, STATEFUL_SET, DAEMON_SET, CRON_JOB)
 _POD_NAME = "statefulset.kubernetes.io/pod-name"
 _OF_THE_CLUSTER = re.compile(r"(pv|volume|volume\.beta|kubectl)\.kubernetes\.io/.*|slipway\.platform/swapped")
 _PASSING = re.compile(r".*(hash|uid|job-name|version|generation)|helm\.sh/chart")
@@ -47,7 +56,7 @@ class User:
 
 def workloads(client: Client, namespace: str) -> list[Object]:
     """Return the workloads of a namespace and then its pods, without ours."""
-    return [each for each in needs.live(client, namespace, (*_WORKLOADS, POD)) if PART not in labels_of(each)]
+    return [each for each in needs.live(client, namespace, (*_WORKLOADS, POD)) if PART not in labels.of(each)]
 
 
 def users(found: Sequence[Object], claim: str) -> list[User]:
@@ -58,12 +67,12 @@ def users(found: Sequence[Object], claim: str) -> list[User]:
 
 def _user(workload: Object, claim: str) -> Iterator[User]:
     template, name = pod_of(workload) or {}, workload["metadata"]["name"]
-    labels = (workload["spec"].get("selector") or {}).get("matchLabels") or {
-        key: text for key, text in labels_of(template).items() if not _PASSING.fullmatch(key)
+    selector = (workload["spec"].get("selector") or {}).get("matchLabels") or {
+        key: text for key, text in labels.of(template).items() if not _PASSING.fullmatch(key)
     }
     for volume in template["spec"].get("volumes") or ():
         if (volume.get("persistentVolumeClaim") or {}).get("claimName") == claim:
-            yield User(workload, labels, template["spec"], volume["name"])
+            yield User(workload, selector, template["spec"], volume["name"])
     for volume in (each["metadata"]["name"] for each in workload["spec"].get("volumeClaimTemplates") or ()):
         if re.fullmatch(rf"{re.escape(volume)}-{re.escape(name)}-[0-9]+", claim):
             yield User(workload, {_POD_NAME: claim.removeprefix(f"{volume}-")}, template["spec"], volume)
@@ -73,7 +82,7 @@ def shape(claim: Object) -> Object:
     """Return a claim without its name, its volume, and the notes of the cluster."""
     notes = {key: text for key, text in (claim["metadata"].get("annotations") or {}).items() if not _OF_THE_CLUSTER.fullmatch(key)}
     spec = {key: claim["spec"][key] for key in ("accessModes", "resources", "storageClassName") if key in claim["spec"]}
-    return {"apiVersion": "v1", "kind": CLAIM.kind, "metadata": {"labels": labels_of(claim), "annotations": notes}, "spec": spec}
+    return {"apiVersion": "v1", "kind": CLAIM.kind, "metadata": {"labels": labels.of(claim), "annotations": notes}, "spec": spec}
 
 
 def check_readable(claim: Object) -> None:
@@ -90,7 +99,7 @@ def lasting(client: Client, namespace: str | None) -> list[Object]:
     return [
         each
         for each in client.find(CLAIM, namespace)
-        if not {COPY, access.LABEL} & labels_of(each).keys() and not any(owner["kind"] == "Pod" for owner in each["metadata"].get("ownerReferences") or ())
+        if not {COPY, access.LABEL} & labels.of(each).keys() and not any(owner["kind"] == "Pod" for owner in each["metadata"].get("ownerReferences") or ())
     ]
 
 
@@ -102,7 +111,3 @@ def undeclared(client: Client, parts: Sequence[Part], namespaces: Sequence[str] 
         for each in found
         if not any(part.namespace == each["namespace"] and fnmatchcase(each["name"], part.claim) for part in parts)
     )
-
-
-def labels_of(item: Object) -> dict[str, str]:
-    return (item.get("metadata") or {}).get("labels") or {}

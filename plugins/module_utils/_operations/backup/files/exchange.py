@@ -17,10 +17,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, CONFIG_MAP, POD, VOLUME, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import CLAIM, COPY, PART, POD
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import COPY, PART
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import Jobs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Part
@@ -28,7 +28,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 _UNFINISHED = "slipway.platform/unfinished"
 """Annotation of a copy until it is restored and compared."""
 SWAPPED = "slipway.platform/swapped"
-_PLAN, _VOLUME = (BUILT_IN["", "v1", kind] for kind in ("ConfigMap", "PersistentVolume"))
 _SIZE: Object = {"f:spec": {"f:resources": {"f:requests": {"f:storage": {}}}}}
 _OURS = [{"manager": MANAGER, "operation": "Apply", "apiVersion": "v1", "fieldsType": "FieldsV1", "fieldsV1": _SIZE}]
 
@@ -60,13 +59,12 @@ def end_copy(client: Client, part: Part, label: str, namespace: str, annotations
 
 
 def _copy_claim(part: Part, label: str, namespace: str, spec: Object) -> Object:
-    metadata = {"name": name_of(part, label), "namespace": namespace, "labels": {PART: short(part.name, 63), COPY: label}}
-    return {"apiVersion": "v1", "kind": CLAIM.kind, "metadata": metadata, "spec": spec}
+    return CLAIM.manifest(name_of(part, label), namespace, {PART: short(part.name, 63), COPY: label}, spec=spec)
 
 
 def pending(client: Client, part: Part) -> Plan | None:
     """Return the plan of an exchange that was interrupted."""
-    found = client.get(_PLAN, part.namespace, name_of(part, "swap"))
+    found = client.get(CONFIG_MAP, part.namespace, name_of(part, "swap"))
     return Plan(**read_json(found["data"]["plan"], f"the plan of the swap of {part.name}")) if found else None
 
 
@@ -81,8 +79,8 @@ def swap(jobs: Jobs, part: Part, label: str, keep_as: str, saved: Object | None)
             return
         raise NotFound(f"{part.name} has no copy {label}: there is no claim {part.namespace}/{name_of(part, label)}")
     plan = _plan(client, part, live, copy, keep_as, saved)
-    metadata = {"name": name_of(part, "swap"), "namespace": part.namespace, "labels": {PART: short(part.name, 63)}}
-    client.create(_PLAN, {"apiVersion": "v1", "kind": _PLAN.kind, "metadata": metadata, "data": {"plan": json.dumps(asdict(plan))}})
+    labels, data = {PART: short(part.name, 63)}, {"plan": json.dumps(asdict(plan))}
+    client.create(CONFIG_MAP, CONFIG_MAP.manifest(name_of(part, "swap"), part.namespace, labels, data=data))
     _carry_out(jobs, part, plan)
 
 
@@ -103,7 +101,7 @@ def _plan(client: Client, part: Part, live: Object | None, copy: Object, keep_as
     metadata = notes | {"name": part.claim, "namespace": part.namespace, "annotations": notes.get("annotations", {}) | {SWAPPED: label}}
     metadata |= {key: live["metadata"][key] for key in ("managedFields", "ownerReferences") if key in live["metadata"]} if live else {"managedFields": _OURS}
     coming = [claims.shape(copy) | {"metadata": metadata, "spec": _bound(copy)}]
-    if live and live["spec"].get("volumeName") and client.get(_VOLUME, None, live["spec"]["volumeName"]):
+    if live and live["spec"].get("volumeName") and client.get(VOLUME, None, live["spec"]["volumeName"]):
         coming.append(_copy_claim(part, keep_as, part.namespace, _bound(live)))
     volumes = [_volume(client, each) for each in coming]
     leaving = {each["metadata"]["name"]: each["metadata"]["uid"] for each in (copy, live) if each}
@@ -117,7 +115,7 @@ def _bound(claim: Object) -> Object:
 def _carry_out(jobs: Jobs, part: Part, plan: Plan) -> None:
     client, copy = jobs.client, name_of(part, plan.label)
     for volume in plan.policies:
-        client.merge(_VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": "Retain"}})
+        client.merge(VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": "Retain"}})
     delete(jobs, part.namespace, copy, plan.leaving[copy])
     # Reserved first: whoever creates the live claim again, be it a StatefulSet or site.yml after a kill, gets this volume and no empty one.
     _reserve(client, plan.coming[0])
@@ -130,8 +128,8 @@ def _carry_out(jobs: Jobs, part: Part, plan: Plan) -> None:
     for claim in plan.coming:
         _confirm(jobs, claim)
     for volume, policy in plan.policies.items():
-        client.merge(_VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": policy}})
-    client.delete(_PLAN, part.namespace, name_of(part, "swap"))
+        client.merge(VOLUME, None, volume, {"spec": {"persistentVolumeReclaimPolicy": policy}})
+    client.delete(CONFIG_MAP, part.namespace, name_of(part, "swap"))
 
 
 def delete(jobs: Jobs, namespace: str, name: str, uid: str) -> None:
@@ -156,7 +154,7 @@ def _mounting(client: Client, namespace: str, claim: str) -> list[Object]:
 
 
 def _volume(client: Client, claim: Object) -> Object:
-    if not (found := client.get(_VOLUME, None, claim["spec"]["volumeName"])):
+    if not (found := client.get(VOLUME, None, claim["spec"]["volumeName"])):
         raise NotFound(f"the volume {claim['spec']['volumeName']} for the claim {claim['metadata']['name']} is gone: restore the data again")
     return found
 
@@ -164,7 +162,7 @@ def _volume(client: Client, claim: Object) -> Object:
 def _reserve(client: Client, claim: Object) -> None:
     volume, wanted = _volume(client, claim), {key: claim["metadata"][key] for key in ("namespace", "name")}
     if (volume["spec"].get("claimRef") or {}).get("name") != wanted["name"]:
-        client.merge(_VOLUME, None, volume["metadata"]["name"], {"spec": {"claimRef": wanted | {"uid": None, "resourceVersion": None}}})
+        client.merge(VOLUME, None, volume["metadata"]["name"], {"spec": {"claimRef": wanted | {"uid": None, "resourceVersion": None}}})
 
 
 def _confirm(jobs: Jobs, claim: Object) -> None:

@@ -20,13 +20,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Pod
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import manifests
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import POD
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import CONTAINER, RUN, Source, Work, short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import points, steps
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Fingerprint, Item, Part, Point

@@ -12,10 +12,11 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, CONFIG_MAP, NAMESPACE, SECRET, STORAGE_CLASS, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.store import ensure_namespace
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims, exchange
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import CLAIM, COPY, PART, User
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import COPY, PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import Jobs, fingerprint_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import Source, short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import (
@@ -33,7 +34,6 @@ _RESTORED = "slipway.platform/restored"
 """Annotation of a restored copy: its moment, the claim that it came from, and the fingerprint and the damage that the Job found."""
 _ANNOTATION = 200_000  # characters
 _NOBODY = 65532
-_NAMESPACE, _CLASS = BUILT_IN["", "v1", "Namespace"], BUILT_IN["storage.k8s.io", "v1", "StorageClass"]
 
 
 class Volume:
@@ -121,7 +121,7 @@ class Volume:
             raise Busy(f"a swap of {part.name} with the copy {plan.label} was interrupted: run restore.yml again, which finishes it")
         self.jobs.stop(part, copy.label, namespace)
         if claim := client.get(CLAIM, namespace, exchange.name_of(part, copy.label)):
-            if claims.labels_of(claim).get(COPY) != copy.label:
+            if labels.of(claim).get(COPY) != copy.label:
                 raise Conflict(f"the claim {namespace}/{claim['metadata']['name']} is no copy of {part.name}, but has the name of one: rename its resource")
             exchange.delete(self.jobs, namespace, claim["metadata"]["name"], claim["metadata"]["uid"])
 
@@ -142,7 +142,7 @@ class Volume:
         if not (shape := claims.shape(live) if live else saved["shape"]):
             raise NotFound(f"the claim {part.namespace}/{part.claim} does not exist, and the point does not know its size: create the claim, and try again")
         spec = dict(shape["spec"])
-        if not live and spec.get("storageClassName") and not client.get(_CLASS, None, spec["storageClassName"]):
+        if not live and spec.get("storageClassName") and not client.get(STORAGE_CLASS, None, spec["storageClassName"]):
             self.context.progress(f"this cluster has no StorageClass {spec.pop('storageClassName')}, so {part.name} gets the default one")
         ensure_namespace(client, namespace, {})  # a rebuild restores the claims of a chart before that is installed
         self.discard(part, Copy(label, elsewhere))
@@ -162,10 +162,10 @@ class Volume:
 
     def _identity(self, part: Part, namespace: str, users: Sequence[User], saved: Mapping[str, Any]) -> Object:
         """Return user and groups for our pod: the declared ones, or the owner's. For a foreign claim root, if allowed: only root keeps all owners."""
-        metadata = (self.jobs.client.get(_NAMESPACE, None, namespace) or {}).get("metadata", {})
+        metadata = (self.jobs.client.get(NAMESPACE, None, namespace) or {}).get("metadata", {})
         if "openshift.io/sa.scc.uid-range" in (metadata.get("annotations") or {}):
             return {}
-        restricted = (metadata.get("labels") or {}).get("pod-security.kubernetes.io/enforce") == "restricted"
+        restricted = (metadata.get("labels") or {}).get(labels.ENFORCE) == "restricted"
         identity = dict(users[0].identity if users else saved)
         if part.declared.get("user") is not None:
             identity["runAsUser"] = int(part.declared["user"])
@@ -236,7 +236,7 @@ class Mysql(Served):
 
     def _lend(self, volume: Object, part: Part, label: str, namespace: str) -> Object:
         """Copy the ConfigMap or Secret of a volume into another namespace, where it is deleted with the claim of the copy."""
-        for key, field, kind in (("configMap", "name", BUILT_IN["", "v1", "ConfigMap"]), ("secret", "secretName", BUILT_IN["", "v1", "Secret"])):
+        for key, field, kind in (("configMap", "name", CONFIG_MAP), ("secret", "secretName", SECRET)):
             if key in volume and (found := self.jobs.client.get(kind, part.namespace, volume[key][field])):
                 claim = self._claim(namespace, exchange.name_of(part, label))["metadata"]
                 owner = {"apiVersion": "v1", "kind": CLAIM.kind, "name": claim["name"], "uid": claim["uid"]}

@@ -12,11 +12,11 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE, Request
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
@@ -46,7 +46,7 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     kubeconfig = Path(option["state"]["kubeconfig"])
     if check_mode and not kubeconfig.exists():
         return Result()
-    client, granted = Client(connect(kubeconfig)), False
+    client, granted = Client.open(kubeconfig), False
     objects, entries, warnings = list[Object](), list[Object](), list[str]()
     if option["backups"]:
         given, results = Given.of(option["backups"]), dict(Results.among(option["results"]).by_role)
@@ -60,7 +60,7 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     if not objects and not client.get(NAMESPACE, None, params["namespace"]):
         return Result(entries, warnings=warnings)
     applied = applying.apply(client, Request(SET, params["namespace"], tuple(flatten(objects)), wait=False, check=check_mode), progress)
-    scheduled = sorted(claims.labels_of(each)[claims.PART] for each in objects if each["kind"] == CRON_JOB.kind)
+    scheduled = sorted(labels.of(each)[claims.PART] for each in objects if each["kind"] == CRON_JOB.kind)
     return Result(entries, scheduled, applied.objects, applied.changed or granted, applied.diff, warnings)
 
 

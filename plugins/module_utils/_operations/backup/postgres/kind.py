@@ -9,13 +9,13 @@ from contextlib import suppress
 from datetime import datetime
 from functools import cached_property
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import literal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Copy, Fingerprint, Kept, Part, Point, Target
@@ -115,7 +115,7 @@ class Postgres:
 
     def absent(self) -> bool:
         """Tell whether the server has no claim, or refuses to start because its volume is empty."""
-        return self._client.get(BUILT_IN["", "v1", "PersistentVolumeClaim"], self._namespace, server.CLAIM) is None or server.refused(self._pod())
+        return self._client.get(CLAIM, self._namespace, server.CLAIM) is None or server.refused(self._pod())
 
     def _recover(self, parts: Sequence[Part], target: Target, label: str, namespace: str, tls: bytes = b"") -> datetime:
         """Start a restored server, and return the moment that it shows."""
@@ -129,7 +129,7 @@ class Postgres:
         names = self._databases(namespace, pods.name_of(label)).names()
         if lacking := [part.database for part in parts if part.database not in names]:
             pods.remove(self._client, namespace, label, patient=False)
-            raise NotFound(f"the server had no database {lacking[0]} at {at:%Y-%m-%dT%H:%M:%SZ}; choose a moment at which it existed")
+            raise NotFound(f"the server had no database {lacking[0]} at {stamp(at)}; choose a moment at which it existed")
         return at
 
     def _bring(self, database: str, label: str) -> None:
@@ -181,7 +181,7 @@ class Postgres:
 
     @cached_property
     def _client(self) -> Client:
-        return Client(connect(self._context.kubeconfig))
+        return Client.open(self._context.kubeconfig)
 
     @cached_property
     def _run(self) -> execute.Execute:

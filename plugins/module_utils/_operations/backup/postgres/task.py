@@ -13,8 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NAMESPACE, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import versions
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
@@ -23,7 +22,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import grant
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import opened
 
-_CLAIM, _SET, _NAMESPACE = (BUILT_IN[key] for key in (("", "v1", "PersistentVolumeClaim"), ("apps", "v1", "StatefulSet"), ("", "v1", "Namespace")))
 _LABEL = "whole-server"
 
 
@@ -41,7 +39,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     kubeconfig, namespace = Path(given.kubeconfig), stateful["metadata"]["namespace"]
     if check_mode and not kubeconfig.is_file():
         return Recovered(True)
-    client, image = Client(connect(kubeconfig)), stateful["spec"]["template"]["spec"]["containers"][0]["image"]
+    client, image = Client.open(kubeconfig), stateful["spec"]["template"]["spec"]["containers"][0]["image"]
     if (serves := server.serves(client.get(pods.POD, namespace, server.POD))) or check_mode:
         return Recovered(not serves)
     store = opened(given, progress)
@@ -68,17 +66,17 @@ def _free_the_claim(client: Client, stateful: Object) -> None:
     existing = versions.read(client, namespace)
     _record(client, namespace, str(existing.major) if existing else stateful["metadata"]["annotations"][versions.ANNOTATION])
     pods.remove(client, namespace, _LABEL)
-    client.delete(_SET, namespace, stateful["metadata"]["name"])
+    client.delete(STATEFUL_SET, namespace, stateful["metadata"]["name"])
     client.delete(pods.POD, namespace, server.POD)
     pods.gone(client, pods.POD, namespace, server.POD)
-    claim = client.get(_CLAIM, namespace, server.CLAIM)
+    claim = client.get(CLAIM, namespace, server.CLAIM)
     if claim and claim["metadata"].get("deletionTimestamp"):
-        pods.gone(client, _CLAIM, namespace, server.CLAIM)
+        pods.gone(client, CLAIM, namespace, server.CLAIM)
     elif claim:
         return
     metadata = template["metadata"] | {"name": server.CLAIM, "namespace": namespace}
-    client.create(_CLAIM, {"apiVersion": "v1", "kind": _CLAIM.kind, "metadata": metadata, "spec": template["spec"]})
+    client.create(CLAIM, {"apiVersion": "v1", "kind": CLAIM.kind, "metadata": metadata, "spec": template["spec"]})
 
 
 def _record(client: Client, namespace: str, major: str) -> None:
-    client.merge(_NAMESPACE, None, namespace, {"metadata": {"annotations": {versions.ANNOTATION: major}}})
+    client.merge(NAMESPACE, None, namespace, {"metadata": {"annotations": {versions.ANNOTATION: major}}})

@@ -17,7 +17,7 @@ from typing import IO, Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.command import tethered
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import plan
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Credential, owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import COMMAND, InPod, Login
@@ -34,7 +34,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 DUMP, ROWS = "database.dump", "rows.jsonl"
 """The files of a point. The first line of ROWS is the moment of the snapshot."""
-_SECRET = BUILT_IN["", "v1", "Secret"]
 _UID = 5432
 _OPTIONS = "--format=custom --compress=1 --no-owner --no-privileges --lock-wait-timeout=60s"
 # The locks keep TRUNCATE and ALTER TABLE from emptying a table for this snapshot. psql ignores the status of a command, so a file tells it.
@@ -86,7 +85,7 @@ def source(part: Part, result: Mapping[str, Any]) -> Source:
 
 def ensure_login(client: Client, psql: InPod, part: Part, check_mode: bool) -> bool:
     """Give the job a login of its own, with the rights of the database's owner: the master password changes each week, and opens all databases."""
-    name, owner, secret = _login(part), owner_of(part.database), client.get(_SECRET, part.namespace, _secret(part))
+    name, owner, secret = _login(part), owner_of(part.database), client.get(SECRET, part.namespace, _secret(part))
     password = base64.b64decode(secret["data"]["password"]).decode() if secret else secrets.token_hex(24)
     member = psql(
         f"SELECT pg_has_role(r.oid, o.oid, 'USAGE') FROM pg_roles r, pg_roles o WHERE (r.rolname, o.rolname) = ({literal(name)}, {literal(owner)});\n"
@@ -94,9 +93,8 @@ def ensure_login(client: Client, psql: InPod, part: Part, check_mode: bool) -> b
     if secret and member.strip() == "t" and psql.accepts(name, password, part.database):
         return False
     if not check_mode:
-        metadata = {"name": _secret(part), "namespace": part.namespace}
         data = {"password": base64.b64encode(password.encode()).decode()}
-        client.apply(_SECRET, {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": "Opaque", "data": data}, force=True)
+        client.apply(SECRET, SECRET.manifest(_secret(part), part.namespace, type="Opaque", data=data), force=True)
         role = identifier(name)
         create = f"SELECT {literal(f'CREATE ROLE {role}')} WHERE to_regrole({literal(role)}) IS NULL \\gexec\nGRANT {identifier(owner)} TO {role};\n"
         psql(f"{create}ALTER ROLE {role} SET default_transaction_read_only = on;\n{plan.enable(Credential(name, password), os.urandom).script()}")

@@ -12,13 +12,14 @@ from dataclasses import replace
 from datetime import datetime
 from functools import cached_property
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NETWORK_POLICY, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, settle
@@ -43,7 +44,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 _NAMED = "rds-points"
 """The ConfigMap with the moments that have a name, as "<resource id of the instance> <moment>"."""
-_CONFIG_MAP, _POLICY = BUILT_IN["", "v1", "ConfigMap"], BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
 
 
 class Rds:
@@ -168,11 +168,10 @@ class Rds:
 
     def _remember(self, name: str, log: backups.Log, at: datetime) -> None:
         data = {key: f"{log.origin} {moment.isoformat()}" for key, moment in (self._named(log) | {name: at}).items()}
-        metadata = {"name": _NAMED, "namespace": self._namespace}
-        self._jobs.client.apply(_CONFIG_MAP, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}, force=True)
+        self._jobs.client.apply(CONFIG_MAP, CONFIG_MAP.manifest(_NAMED, self._namespace, data=data), force=True)
 
     def _named(self, log: backups.Log | None) -> dict[str, datetime]:
-        data = (self._jobs.client.get(_CONFIG_MAP, self._namespace, _NAMED) or {}).get("data") or {}
+        data = (self._jobs.client.get(CONFIG_MAP, self._namespace, _NAMED) or {}).get("data") or {}
         moments = {name: datetime.fromisoformat(text.split()[1]) for name, text in data.items() if log and text.split()[0] == log.origin}
         return {name: at for name, at in moments.items() if log and at >= log.first}
 
@@ -216,7 +215,7 @@ class Rds:
         names = wait.eventually(self._aws, server.names, lambda error: isinstance(error, CommandFailed), 300)
         if lacking := [part.database for part in parts if part.database not in names]:
             self._instances.remove(label)
-            raise NotFound(f"{self._name} had no database {lacking[0]} at {at:%Y-%m-%dT%H:%M:%SZ}; choose a moment at which it existed")
+            raise NotFound(f"{self._name} had no database {lacking[0]} at {stamp(at)}; choose a moment at which it existed")
         return server
 
     def _load(self, part: Part, point: Point, label: str, server: Databases) -> Copy:
@@ -234,8 +233,9 @@ class Rds:
         host, port, pod = instance["Endpoint"]["Address"], instance["Endpoint"]["Port"], self._live.psql.pod
         address = self._run(execute.Target(pod.namespace, pod.name, pod.container), ["getent", "ahostsv4", host], 30).split()[0]
         egress = [DNS, {"ports": [{"port": port, "protocol": "TCP"}], "to": [{"ipBlock": {"cidr": f"{address}/32"}}]}]
-        policy = {"metadata": {"name": f"rds-{label}", "namespace": namespace}, "spec": {"podSelector": {}, "policyTypes": ["Egress"], "egress": egress}}
-        self._jobs.client.apply(_POLICY, {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", **policy}, force=True)
+        spec = {"podSelector": {}, "policyTypes": ["Egress"], "egress": egress}
+        policy = NETWORK_POLICY.manifest(f"rds-{label}", namespace, spec=spec)
+        self._jobs.client.apply(NETWORK_POLICY, policy, force=True)
         return {"host": host, "secret_arn": instance["MasterUserSecret"]["SecretArn"]}
 
     def _warn(self, warnings: Sequence[str]) -> None:

@@ -68,5 +68,5 @@ def migrating(
 
 def outran(revisions: Sequence[history.Revision], service: str, moment: datetime) -> bool:
     """Tell whether the running version of a service has a migration that ran after a moment."""
-    served = [each for each in revisions if each.status in (history.DEPLOYED, history.SUPERSEDED) and each.created < str(stamp(moment))]
+    served = [each for each in revisions if each.status in (history.DEPLOYED, history.SUPERSEDED) and each.created < stamp(moment)]
     return bool(served and migration.pending(served[-1].manifests, history.standing(revisions), service))

@@ -7,16 +7,15 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANAGED
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, DEPLOYMENT, POD, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 
-_DEPLOYMENT, _CRON_JOB, _POD = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["", "v1", "Pod"]
-_OURS = f"{MANAGED}=slipway"
 _SECONDS, _POLL_SECONDS = 300.0, 0.5
 
 
@@ -30,23 +29,23 @@ class Services:
 
     def running(self, names: Collection[str]) -> dict[str, int]:
         """Return the workloads of these services, without those that somebody has stopped."""
-        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self._of(names, _DEPLOYMENT)}
-        found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self._of(names, _CRON_JOB)}
+        found = {f"Deployment/{_name(each)}": each["spec"].get("replicas", 1) for each in self._of(names, DEPLOYMENT)}
+        found |= {f"CronJob/{_name(each)}": int(not each["spec"].get("suspend")) for each in self._of(names, CRON_JOB)}
         return {workload: pods for workload, pods in found.items() if pods}
 
     def stop(self, names: Collection[str], workloads: Mapping[str, int]) -> None:
         """Return when no pod of these services runs. An autoscaler leaves a workload without pods alone."""
         self._scale(dict.fromkeys(workloads, 0))
-        until = self.client.clock() + _SECONDS
         self.progress(Passing(f"Stopping {', '.join(names)}"))
-        while pods := self._of(names, _POD, "status.phase!=Succeeded,status.phase!=Failed"):
-            if self.client.clock() > until:
-                raise NotReady(f"the pods {', '.join(map(_name, pods))} still use the data: wait for their end, or delete them, and repeat this command")
-            self.client.sleep(_POLL_SECONDS)
+        for _ in Clock(self.client.clock, self.client.sleep).poll(_SECONDS, _POLL_SECONDS):
+            if not (pods := self._of(names, POD, "status.phase!=Succeeded,status.phase!=Failed")):
+                return
+        step = "wait for their end, or delete them, and repeat this command"
+        raise NotReady(f"the pods {', '.join(map(_name, pods))} still use the data: {step}")
 
     def remove(self, names: Collection[str]) -> None:
         """Delete the workloads of these services, which the next release creates again. Return when no pod of them runs."""
-        for kind in (_DEPLOYMENT, _CRON_JOB):
+        for kind in (DEPLOYMENT, CRON_JOB):
             for each in self._of(names, kind):
                 self.client.delete(kind, self.namespace, _name(each))
         self.stop(names, {})
@@ -56,23 +55,23 @@ class Services:
 
     def wait(self, workloads: Collection[str]) -> None:
         """Raise ``NotReady`` with the cause if a workload does not start."""
-        found = [each for each in self._find(_DEPLOYMENT) if f"Deployment/{_name(each)}" in workloads]
-        wait.ready_within(self.client, _SECONDS, found, _OURS, self.progress)
+        found = [each for each in self._find(DEPLOYMENT) if f"Deployment/{_name(each)}" in workloads]
+        wait.ready_within(self.client, _SECONDS, found, OURS, self.progress)
 
     def _of(self, names: Collection[str], kind: Kind, fields: str = "") -> list[Object]:
         return [each for each in self._find(kind, fields) if service_of(each) in names]
 
     def _find(self, kind: Kind, fields: str = "") -> list[Object]:
-        found = self.client.find(kind, self.namespace, _OURS, fields)
-        return primaries.with_primaries(found, primaries.lookup(self.client, self.namespace)) if kind == _DEPLOYMENT else found
+        found = self.client.find(kind, self.namespace, OURS, fields)
+        return primaries.with_primaries(found, primaries.lookup(self.client, self.namespace)) if kind == DEPLOYMENT else found
 
     def _scale(self, workloads: Mapping[str, int]) -> None:
         for workload, pods in workloads.items():
             kind, name = workload.split("/")
-            if kind == _CRON_JOB.kind and self.client.get(_CRON_JOB, self.namespace, name):
-                self.client.merge(_CRON_JOB, self.namespace, name, {"spec": {"suspend": None if pods else True}})
-            elif kind == _DEPLOYMENT.kind and self.client.get(_DEPLOYMENT, self.namespace, name):
-                self.client.merge(_DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
+            if kind == CRON_JOB.kind and self.client.get(CRON_JOB, self.namespace, name):
+                self.client.merge(CRON_JOB, self.namespace, name, {"spec": {"suspend": None if pods else True}})
+            elif kind == DEPLOYMENT.kind and self.client.get(DEPLOYMENT, self.namespace, name):
+                self.client.merge(DEPLOYMENT, self.namespace, f"{name}/scale", {"spec": {"replicas": pods}})
 
 
 def _name(found: Object) -> str:

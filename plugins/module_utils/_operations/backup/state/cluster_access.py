@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman as _podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
@@ -46,7 +46,7 @@ class ClusterAccess:
             found = backend.store()
             if found is None:
                 raise Unreachable(f"{backend.kubeconfig} is missing")
-            found.client.get(BUILT_IN["", "v1", "Secret"], backend.namespace, "slipway")
+            found.client.get(SECRET, backend.namespace, "slipway")
         except (Unreachable, Denied, InvalidInput) as error:
             if (backend.provider == "kind" and not self._has_nodes()) or (backend.provider == "eks" and not self._has_addons()):
                 return None

@@ -8,7 +8,8 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, DEPLOYMENT, POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import read
@@ -19,7 +20,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.cluster_access import ClusterAccess
 
-_CLAIM, _POD, _DEPLOYMENT = BUILT_IN["", "v1", "PersistentVolumeClaim"], BUILT_IN["", "v1", "Pod"], BUILT_IN["apps", "v1", "Deployment"]
 _ANY = "any"
 """The identity of a holder that a restore has put in place."""
 
@@ -29,7 +29,7 @@ def is_empty(place: ClusterAccess, notes: Notes) -> bool:
     if place.cluster is None:
         return True
     client, namespace = place.cluster.client, place.backend.services_namespace
-    if notes.history or history.names(client, namespace) or client.find(_DEPLOYMENT, namespace, "app.kubernetes.io/managed-by=slipway"):
+    if notes.history or history.names(client, namespace) or client.find(DEPLOYMENT, namespace, OURS):
         return False
     return not any(each.type.startswith(BINDING) for each in secrets.read(client, namespace=place.option["store_namespace"]).store.values())
 
@@ -57,7 +57,7 @@ def _holder(place: ClusterAccess, client: Client, part: Part) -> str:
         return _ANY if has_instance(place) else ""
     if part.kind == "postgres" and lacks_server(client, part):
         return ""
-    claim = client.get(_CLAIM, part.namespace, part.claim)
+    claim = client.get(CLAIM, part.namespace, part.claim)
     return _ANY if claim and _identity(claim) and SWAPPED in (claim["metadata"].get("annotations") or {}) else _identity(claim)
 
 
@@ -71,12 +71,12 @@ def has_instance(place: ClusterAccess) -> bool:
 
 def lacks_server(client: Client, part: Part) -> bool:
     """Tell whether the volume of PostgreSQL is missing or empty. The role's result may be missing, too."""
-    return not _identity(client.get(_CLAIM, part.namespace, part.claim)) or server.refused(client.get(_POD, part.namespace, server.POD))
+    return not _identity(client.get(CLAIM, part.namespace, part.claim)) or server.refused(client.get(POD, part.namespace, server.POD))
 
 
 def before(client: Client, part: Part, kept: Kept) -> Kept:
     """Return the points of a lost claim. A StatefulSet makes a new one at once, and the CronJob may have saved that since."""
-    claim = client.get(_CLAIM, part.namespace, part.claim) if part.claim and not kept.span else None
+    claim = client.get(CLAIM, part.namespace, part.claim) if part.claim and not kept.span else None
     made = claim["metadata"].get("creationTimestamp") if claim and _identity(claim) else None
     earlier = [point for point in kept.points if made and point.at < datetime.fromisoformat(made)]
     return Kept(earlier) if earlier else kept

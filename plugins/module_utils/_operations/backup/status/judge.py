@@ -9,8 +9,9 @@ from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span, covered
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import restored
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Fact, exact, span
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import passed
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Objectives
@@ -36,9 +37,9 @@ def backup(kept: Kept, objectives: Objectives, began: datetime, now: datetime, n
         return Verdict.UNKNOWN, "it has no backup; run backup.yml"
     if newest > now + SKEW:
         return Verdict.UNKNOWN, "its last backup is from the future; correct the clock of this machine or of the cluster"
-    return (
-        (Verdict.GOOD, said) if now - newest - covered(nights, newest, now) <= limit else (Verdict.BAD, f"{said}; the limit is {span(limit)}; run backup.yml")
-    )
+    if now - newest - covered(nights, newest, now) <= limit:
+        return Verdict.GOOD, said
+    return Verdict.BAD, f"{said}; the limit is {duration(limit)}; run backup.yml"
 
 
 def drill(last: Fact | None, objectives: Objectives, began: datetime | None, now: datetime) -> Judged:
@@ -55,5 +56,4 @@ def drill(last: Fact | None, objectives: Objectives, began: datetime | None, now
 
 
 def _ago(moment: datetime, now: datetime) -> str:
-    age = max(now - moment, timedelta(0))
-    return f"{exact(age) if age < timedelta(minutes=1) else span(age)} ago"
+    return f"{duration(now - moment)} ago"

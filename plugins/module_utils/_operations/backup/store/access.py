@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CERTIFICATES, read_text
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ownership, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CLAIM, VOLUME, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import MANAGED_BY
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.store import RESTRICTED, ensure_namespace
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Bucket
@@ -29,7 +29,6 @@ FOR_NAMESPACE = "slipway.platform/for-namespace"
 DNS: Object = {"ports": [{"port": port, "protocol": protocol} for port in (53, 5353) for protocol in ("UDP", "TCP")]}
 """The rule of a NetworkPolicy for names. The DNS pods of OpenShift listen on 5353."""
 _REPOSITORY, _AUTHORITY = "/backups", "/etc/backup-store"
-_VOLUME, _CLAIM = BUILT_IN["", "v1", "PersistentVolume"], BUILT_IN["", "v1", "PersistentVolumeClaim"]
 
 
 @dataclass(frozen=True)
@@ -120,7 +119,7 @@ class Grant:
 
     def _object(self, kind: str, name: str, **content: Any) -> Object:
         # With that label, an idle claim would be listed as a volume that no service uses.
-        labels = {**({} if kind == _CLAIM.kind else MANAGED_BY), LABEL: self.store.id, FOR_NAMESPACE: self.namespace}
+        labels = {**({} if kind == CLAIM.kind else MANAGED_BY), LABEL: self.store.id, FOR_NAMESPACE: self.namespace}
         return {"apiVersion": "v1", "kind": kind, "metadata": {"name": name, "namespace": self.namespace, "labels": labels}, **content}
 
     def _restic(self) -> tuple[dict[str, str], dict[str, str]]:
@@ -208,9 +207,9 @@ def _entries(wish: Grant) -> dict[str, str]:
 
 
 def _ensure(client: Client, wanted: Object, check_mode: bool) -> bool:
-    kind, namespace, name = BUILT_IN["", "v1", wanted["kind"]], wanted["metadata"].get("namespace"), wanted["metadata"]["name"]
+    kind, namespace, name = BY_NAME[wanted["kind"]], wanted["metadata"].get("namespace"), wanted["metadata"]["name"]
     live = client.get(kind, namespace, name)
-    if kind in (_VOLUME, _CLAIM):  # their name says all about them, and the cluster adds to them what an apply would remove
+    if kind in (VOLUME, CLAIM):  # their name says all about them, and the cluster adds to them what an apply would remove
         if live and not _is_spent(client, live):
             return False
         if live and not check_mode:
@@ -219,7 +218,7 @@ def _ensure(client: Client, wanted: Object, check_mode: bool) -> bool:
         return False
     if not check_mode:
         client.apply(kind, wanted, force=True)
-        if kind == _CLAIM:  # until then, no node takes a pod that uses it
+        if kind == CLAIM:  # until then, no node takes a pod that uses it
             wait.until_bound(client, wanted["metadata"]["namespace"], name)
     return True
 
@@ -229,11 +228,11 @@ def _is_spent(client: Client, live: Object) -> bool:
     if live["metadata"].get("deletionTimestamp") or (live.get("status") or {}).get("phase") == "Lost":
         return True
     bound = live["spec"].get("claimRef") or {}
-    return "uid" in bound and (client.get(_CLAIM, bound["namespace"], bound["name"]) or {}).get("metadata", {}).get("uid") != bound["uid"]
+    return "uid" in bound and (client.get(CLAIM, bound["namespace"], bound["name"]) or {}).get("metadata", {}).get("uid") != bound["uid"]
 
 
 def _remove(client: Client, live: Object) -> None:
-    where = BUILT_IN["", "v1", live["kind"]], live["metadata"].get("namespace"), live["metadata"]["name"]
+    where = BY_NAME[live["kind"]], live["metadata"].get("namespace"), live["metadata"]["name"]
     client.delete(*where)
     if not wait.gone_within(client, 60, *where):
         raise NotReady(f"{live['kind']} {where[2]} leads to the backup store and is being deleted, but a pod uses it: delete that pod, and run this again")

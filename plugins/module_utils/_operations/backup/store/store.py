@@ -27,8 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, Unreadable, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import keys, object_storage
@@ -38,7 +37,6 @@ LABEL, WRAPPED, HISTORIES = "store.json", "password.age", "histories"
 _NOTE = "history.json"
 _HISTORY = re.compile(r"[0-9]{4}(0[1-9]|1[0-2])[0-3][0-9]-[0-2][0-9][0-5][0-9][0-5][0-9]-[0-9a-f]{4}")
 _BEGAN = "%Y%m%d-%H%M%S"
-_CONFIG_MAP = BUILT_IN["", "v1", "ConfigMap"]
 
 
 @dataclass(frozen=True)
@@ -135,10 +133,10 @@ class Store:
         """Let the cluster write to a history that exists."""
         store, client = self.at(name), cluster(self.given)
         if client:
-            metadata = {"name": _memory_name(self.given), "namespace": self.given.state_namespace}
             where = self.given.settings.store
             data = asdict(Memory(self.location, self.id, name, where.relative if isinstance(where, Folder) else ""))
-            client.apply(_CONFIG_MAP, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}, force=True)
+            note = CONFIG_MAP.manifest(_memory_name(self.given), self.given.state_namespace, data=data)
+            client.apply(CONFIG_MAP, note, force=True)
         return store
 
 
@@ -273,12 +271,12 @@ def check_room(place: object_storage.ObjectStorage, size: int = 0) -> None:
 
 
 def cluster(given: Given) -> Client | None:
-    return Client(connect(Path(given.kubeconfig))) if given.kubeconfig and Path(given.kubeconfig).exists() else None
+    return Client.open(given.kubeconfig) if given.kubeconfig and Path(given.kubeconfig).exists() else None
 
 
 def remembered(given: Given) -> Memory:
     client = cluster(given)
-    data = ((client and client.get(_CONFIG_MAP, given.state_namespace, _memory_name(given))) or {}).get("data") or {}
+    data = ((client and client.get(CONFIG_MAP, given.state_namespace, _memory_name(given))) or {}).get("data") or {}
     return Memory(*(data.get(name, "") for name in Memory.__dataclass_fields__))
 
 

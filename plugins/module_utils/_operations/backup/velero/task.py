@@ -9,21 +9,19 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, NAMESPACE, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE, Request
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.catalog import CHARTS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, object_storage
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero.objects import LOCATION, Objects
 
-_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
 _LOCATION = Kind("velero.io", "v1", LOCATION, "backupstoragelocations", True)
 _SECONDS = 180  # Velero checks the location once a minute
 _FRESH = timedelta(minutes=5)
@@ -44,7 +42,7 @@ def backup_velero(params: dict[str, Any], check_mode: bool, progress: Progress) 
     wanted = given if given and given.settings.velero else None
     if check_mode and not (home.get("kubeconfig") and Path(home["kubeconfig"]).exists()):
         return Result(changed=bool(wanted))
-    client = Client(connect(Path(home["kubeconfig"])))
+    client = Client.open(home["kubeconfig"])
     request = Request(f"velero-{home['environment']}", home["namespace"], (), wait=False, check=check_mode)
     if wanted is None:
         removed = apply(client, request, progress)
@@ -80,7 +78,7 @@ def ensure(client: Client, request: Request, given: Given, of_charts: list[str],
 
 def _namespace(client: Client, of_chart: str, check_mode: bool) -> str:
     """Return the namespace of Velero's server, which sees no objects elsewhere."""
-    found = sorted({each["metadata"]["namespace"] for each in client.find(_DEPLOYMENT, None, CHARTS["velero"].running)})
+    found = sorted({each["metadata"]["namespace"] for each in client.find(DEPLOYMENT, None, CHARTS["velero"].running)})
     if len(found) > 1 and of_chart not in found:
         step = f"choose by {{name: velero, namespace: {found[0]}, install: false}} in slipway_charts"
         raise Conflict(f"Velero runs in the namespaces {' and '.join(found)}: {step}")
@@ -100,13 +98,14 @@ def _is_available(status: Object) -> bool:
 
 
 def _until_available(client: Client, objects: Objects, before: Object, progress: Progress) -> None:
-    bucket, deadline = objects.velero.bucket, client.clock() + _SECONDS
+    bucket = objects.velero.bucket
     progress(Passing(f"waiting until Velero has checked {bucket.location}"))
-    while (status := _status(client, objects)).get("lastValidationTime") == before.get("lastValidationTime"):
-        if client.clock() > deadline:
-            log = f"kubectl logs --namespace {objects.namespace} deployment/velero"
-            raise NotReady(f"Velero has not checked its location {objects.name} within {_SECONDS} s: see whether it runs, with {log}")
-        client.sleep(2)
+    for _ in Clock(client.clock, client.sleep).poll(_SECONDS, 2):
+        if (status := _status(client, objects)).get("lastValidationTime") != before.get("lastValidationTime"):
+            break
+    else:
+        step = f"see whether it runs, with kubectl logs --namespace {objects.namespace} deployment/velero"
+        raise NotReady(f"Velero has not checked its location {objects.name} within {_SECONDS} s: {step}")
     if status.get("phase") != "Available":
         login = f"the secret {bucket.credentials}" if bucket.credentials else "Velero's identity in AWS"
         raise NotReady(

@@ -47,7 +47,7 @@ def test_the_api_and_the_ports_listen_on_this_machine_only() -> None:
 
 def test_zones_and_labels_reach_the_nodes() -> None:
     labels = [node["labels"] for node in config.document(CLUSTER)["nodes"]]
-    assert labels == [{}, {"disk": "fast", config.ZONE_LABEL: "a"}, {config.ZONE_LABEL: "b"}]
+    assert labels == [{}, {"disk": "fast", "topology.kubernetes.io/zone": "a"}, {"topology.kubernetes.io/zone": "b"}]
 
 
 def test_pods_do_not_search_below_the_domain_of_podman() -> None:

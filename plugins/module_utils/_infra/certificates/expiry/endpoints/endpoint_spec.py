@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.proxies import credentials, proxy_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.limits import thresholds
@@ -97,9 +97,7 @@ def endpoint(written: Any, where: str, base: Thresholds, verify: bool = True, pr
         written = {"host": written}
     if not isinstance(written, Mapping) or not isinstance(written.get("host"), str):
         raise InvalidInput(f"{where}: write host, host:port, or a mapping with the key host")
-    for key in written:
-        if key not in KEYS:
-            raise InvalidInput(f"{where}.{key}: unknown key; {did_you_mean(str(key), KEYS)}")
+    check_keys(written, KEYS, where)
     host, port = split(written["host"], where)
     port = _port(written["port"], f"{where}.port") if written.get("port") is not None else port or 443
     starttls = _starttls(written.get("starttls"), port, f"{where}.starttls")

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import table as _table
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import duration
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Row
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report import title
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report.listing import format_counts, summary
@@ -36,7 +36,9 @@ def table(rows: Sequence[Row], now: datetime, width: int = 160, limit: int | Non
 
 
 def _cells(row: Row, now: datetime) -> tuple[str, ...]:
-    left = "-" if row.not_after is None else duration(row.not_after - now) if row.not_after >= now else f"-{duration(now - row.not_after)}"
+    left = "-"
+    if row.not_after:
+        left = ("-" if row.not_after < now else "") + duration(abs(row.not_after - now), units=2)
     expires = row.not_after.strftime("%Y-%m-%d %H:%M").zfill(16) if row.not_after else "-"
     why = row.reasons[0] if row.reasons else ""
     more = f" (+{len(row.reasons) - 1})" if len(row.reasons) > 1 else ""

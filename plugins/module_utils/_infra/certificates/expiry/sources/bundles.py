@@ -7,28 +7,27 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import API_SERVICE, BY_NAME, DEFINITION, Kind, Object
 
 SIGNING_REQUEST = Kind("certificates.k8s.io", "v1", "CertificateSigningRequest", "certificatesigningrequests", False)
-_DEFINITION = BUILT_IN["apiextensions.k8s.io", "v1", "CustomResourceDefinition"]
 KINDS = (
-    BUILT_IN["admissionregistration.k8s.io", "v1", "ValidatingWebhookConfiguration"],
-    BUILT_IN["admissionregistration.k8s.io", "v1", "MutatingWebhookConfiguration"],
-    BUILT_IN["apiregistration.k8s.io", "v1", "APIService"],
-    _DEFINITION,
+    BY_NAME["ValidatingWebhookConfiguration"],
+    BY_NAME["MutatingWebhookConfiguration"],
+    API_SERVICE,
+    DEFINITION,
 )
 _LARGE = 20  # definitions have schemas of up to a megabyte
 
 
 def page_size(kind: Kind, wanted: int) -> int:
-    return min(wanted, _LARGE) if kind is _DEFINITION else wanted
+    return min(wanted, _LARGE) if kind is DEFINITION else wanted
 
 
 def of(kind: Kind, item: Object) -> Iterator[tuple[str, str]]:
     """Yield the name and base64 of each bundle in an object. Without a bundle, the API server trusts the roots of its machine, or nobody yet."""
     if kind is SIGNING_REQUEST:
         places = [(_text(item, "spec", "signerName"), _text(item, "status", "certificate"))]
-    elif kind is _DEFINITION:
+    elif kind is DEFINITION:
         places = [("conversion", _text(item, "spec", "conversion", "webhook", "clientConfig", "caBundle"))]
     elif kind.kind == "APIService":
         places = [("caBundle", _text(item, "spec", "caBundle"))]

@@ -22,8 +22,8 @@ from urllib.parse import urlsplit
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import listing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, ENDPOINT_SLICE, NODE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import SERVICE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints import run
@@ -33,7 +33,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, kind, kubeconfig, nodes, paths
 
-_NODE, _CONFIG_MAP, _SLICE = BUILT_IN["", "v1", "Node"], BUILT_IN["", "v1", "ConfigMap"], BUILT_IN["discovery.k8s.io", "v1", "EndpointSlice"]
 _AUTHORITIES = {"client-ca-file": "authority of clients", "requestheader-client-ca-file": "authority of the front proxy"}
 _CONTROL_PLANE = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
 _IN_CLUSTER = "kubernetes.default.svc"  # pods request the API server by this name
@@ -83,7 +82,8 @@ class _Cluster:
             yield each
         places = [place for place in (self._endpoint(),) if place]
         try:
-            client = Client(connect(path, 1, self._part.context), clock=self._context.clock, sleep=self._context.sleep)
+            clock, sleep = self._context.clock, self._context.sleep
+            client = Client.open(path, context=self._part.context, connections=1, clock=clock, sleep=sleep)
             client.until = self._context.clock() + self._request.timeout
             places += self._nodes(client) if self._part.nodes else []
             yield from self._authorities(client)
@@ -109,7 +109,7 @@ class _Cluster:
     def _nodes(self, client: Client) -> list[_TlsServer]:
         servers = self._api_servers(client)
         places = []
-        for node in listing.each(client, _NODE):
+        for node in listing.each(client, NODE):
             name, labels = node["metadata"]["name"], node["metadata"].get("labels") or {}
             address = _internal_address(node)
             if not address:
@@ -127,14 +127,14 @@ class _Cluster:
     def _api_servers(self, client: Client) -> dict[str, int]:
         """Return the addresses and ports that the API servers registered for themselves."""
         found: dict[str, int] = {}
-        for item in listing.each(client, _SLICE, "default", labels="kubernetes.io/service-name=kubernetes"):
+        for item in listing.each(client, ENDPOINT_SLICE, "default", labels=f"{SERVICE_NAME}=kubernetes"):
             port = next((port["port"] for port in item.get("ports") or [] if port.get("port")), _API_SERVER)
             found |= {address: port for endpoint in item.get("endpoints") or [] for address in endpoint.get("addresses") or []}
         return found
 
     def _authorities(self, client: Client) -> Iterator[ObservedCertificate]:
         """Yield the authorities that API servers publish for their extensions. Some clusters hide this object."""
-        published = client.get(_CONFIG_MAP, "kube-system", "extension-apiserver-authentication") or {}
+        published = client.get(CONFIG_MAP, "kube-system", "extension-apiserver-authentication") or {}
         for key, name in _AUTHORITIES.items():
             value = (published.get("data") or {}).get(key)
             if value:

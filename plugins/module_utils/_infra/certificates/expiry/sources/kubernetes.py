@@ -11,20 +11,17 @@ from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import partial
-from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import listing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NAMESPACE, SECRET, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KubernetesPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import bundles, content, keys
 
-_NAMESPACE, _SECRET, _CONFIG_MAP = (BUILT_IN["", "v1", kind] for kind in ("Namespace", "Secret", "ConfigMap"))
 _TLS = "kubernetes.io/tls"
 # Helm stores each release in a Secret of up to a megabyte. On an old cluster, these are most of the data.
 _NEVER = (
@@ -58,7 +55,8 @@ def collect(parts: Sequence[KubernetesPart], request: Request, context: Context)
         where = {"cluster": part.context or part.kubeconfig} if len(parts) > 1 else {}
         row = ObservedCertificate("kubernetes", "", where, thresholds=part.thresholds)
         try:
-            client = Client(connect(Path(part.kubeconfig), 1, part.context), clock=context.clock, sleep=context.sleep)
+            clock, sleep = context.clock, context.sleep
+            client = Client.open(part.kubeconfig, context=part.context, connections=1, clock=clock, sleep=sleep)
         except SlipwayError as error:
             yield replace(row, name=f"kubernetes {part.kubeconfig}", problems=(inventory.problem(error, part.kubeconfig),))
         else:
@@ -79,7 +77,7 @@ class _Look:
             namespaces: list[str] | None = None
             if part.namespaces:
                 namespaces = yield from self._given()
-            for wanted, kind, read in ((part.secrets, _SECRET, self._secret), (part.config_maps, _CONFIG_MAP, self._config_map)):
+            for wanted, kind, read in ((part.secrets, SECRET, self._secret), (part.config_maps, CONFIG_MAP, self._config_map)):
                 if wanted:
                     yield from self._everywhere(kind, read) if namespaces is None else self._in(namespaces, kind, read)
             for kind in bundles.KINDS if part.ca_bundles else ():
@@ -94,7 +92,7 @@ class _Look:
         there = []
         for name in self._part.namespaces:
             try:
-                if self._client.get(_NAMESPACE, None, name) is not None:
+                if self._client.get(NAMESPACE, None, name) is not None:
                     there.append(name)
                     continue
                 yield self._failed(f"namespace {name}", {"namespace": name}, Problem("missing", f"there is no namespace {name}"))
@@ -149,7 +147,7 @@ class _Look:
     def _namespaces(self) -> list[str] | None:
         if self._all is None:
             try:
-                self._all = [item["metadata"]["name"] for item in listing.each(self._client, _NAMESPACE)]
+                self._all = [item["metadata"]["name"] for item in listing.each(self._client, NAMESPACE)]
             except Denied:
                 return None
         return self._all

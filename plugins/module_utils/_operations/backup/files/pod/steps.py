@@ -12,7 +12,7 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
@@ -117,7 +117,7 @@ def _known(task: Task, last: Saved | None) -> Path | None:
 def _refuse_emptied(task: Task, last: Saved | None) -> None:
     if last and last.entries and not task.may_be_empty:
         raise Conflict(
-            f"it is empty, but had data at {last.at:%Y-%m-%dT%H:%M:%SZ}, so nothing was saved and nothing expires. "
+            f"it is empty, but had data at {stamp(last.at)}, so nothing was saved and nothing expires. "
             "If the data is lost, run restore.yml; "
             "if this is normal, set may_be_empty for its claim in slipway_backups.claims",
             empty=True,

@@ -9,7 +9,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import duration
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import CODES, DEFAULT, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import SOURCES
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report.textfile import FAMILIES
@@ -47,5 +47,5 @@ def test_examples_of_thresholds_are_right(page: str) -> None:
         ("6 days", timedelta(days=6)),
         ("10 minutes", timedelta(minutes=10)),
     ):
-        warning, critical = (duration(threshold.left(lifetime)).removesuffix(" 0 h") for threshold in (DEFAULT.warning, DEFAULT.critical))
+        warning, critical = (duration(threshold.left(lifetime), units=2) for threshold in (DEFAULT.warning, DEFAULT.critical))
         assert row(page, name) == f"{warning} | {critical}"

@@ -11,8 +11,9 @@ from datetime import UTC, datetime, timedelta, timezone
 from zoneinfo import ZoneInfo
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import duration, judge, of_dates
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge, of_dates
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import (
     CODES,
     DEFAULT,
@@ -292,11 +293,11 @@ def test_a_row_as_json() -> None:
         (timedelta(days=12, hours=3, minutes=59), "12 d 3 h"),
         (timedelta(hours=5, minutes=7), "5 h 7 min"),
         (timedelta(seconds=61), "1 min 1 s"),
-        (-DAY, "0 min 0 s"),
+        (-DAY, "0 s"),
     ],
 )
 def test_durations_for_people(span: timedelta, expected: str) -> None:
-    assert duration(span) == expected
+    assert duration(span, units=2) == expected
 
 
 def test_a_file_with_an_old_cross_signed_root_is_judged_by_the_path_that_clients_use() -> None:

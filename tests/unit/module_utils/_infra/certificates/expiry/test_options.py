@@ -156,7 +156,7 @@ def test_moments() -> None:
         ({"endpoints": [{"host": "a", "proxy": "proxy.example"}]}, "has no port; write host:port"),
         ({"endpoints": [{"host": "a", "verify": "maybe"}]}, "write true or false"),
         ({"endpoints": [{"host": "a", "addresses": ["b.example"]}]}, "addresses: 'b.example' is not an IP address"),
-        ({"endpoints": [{"host": "a", "thresholds": {"warn": {}}}]}, r"endpoints\[0\].thresholds.warn: unknown key; known are warning and critical"),
+        ({"endpoints": [{"host": "a", "thresholds": {"warn": {}}}]}, r"endpoints\[0\].thresholds.warn: unknown key; known here: critical, warning"),
         ({"files": [{"path": "/x", "password": "geheim"}]}, "use password_file or password_variable"),
         ({"files": [{"paths": "/x"}]}, "with the key path"),
         ({"files": [{"path": "/x", "mode": 1}]}, "mode: unknown key"),

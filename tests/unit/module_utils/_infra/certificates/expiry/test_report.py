@@ -290,7 +290,7 @@ def test_the_table_begins_with_what_is_urgent() -> None:
     lines = table(rows(), NOW, width=120)
     assert [line.split()[0] for line in lines] == ["VERDICT", "expired", "critical", "unknown", "warning", "ok", "ok", "6"]
     assert all(len(line) <= 120 for line in lines)
-    assert lines[1].startswith("expired   -1 d 0 h   2026-06-14 12:00  file        /etc/ssl/old.pem#1")
+    assert lines[1].startswith("expired   -1 d   2026-06-14 12:00  file        /etc/ssl/old.pem#1")
     assert "web.example.test:443 (2001:db8::1)" in lines[3]
     assert lines[-1] == "6 checked: 1 expired, 1 critical, 1 unknown, 1 warning, 2 ok"
     assert table(rows(), NOW, limit=2)[-2:] == ["... and 4 more, less urgent", lines[-1]]
