@@ -24,6 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
     CONFIG_MAP,
     CRON_JOB,
     DEPLOYMENT,
+    HTTP_ROUTE,
     NETWORK_POLICY,
     POD,
     Kind,
@@ -33,7 +34,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
-_LIVE = (DEPLOYMENT, CRON_JOB, POD, CONFIG_MAP, NETWORK_POLICY)
+_LIVE = (DEPLOYMENT, CRON_JOB, POD, CONFIG_MAP, NETWORK_POLICY, HTTP_ROUTE)
 
 
 @dataclass(frozen=True)
