@@ -22,6 +22,7 @@ _BOUNDED = "|".join(f"[0-9]{{1,{_DIGITS[unit]}}} ?({names})" for unit, names in 
 
 PATTERN = f"^(?=.*[1-9])(({_BOUNDED}) ?){{1,5}}$"
 """For JSON Schema. ``period`` reads each text that matches, and the result can be added to today's date."""
+WHOLE_DAYS = "^([1-9][0-9]{0,5} ?(days?|d|weeks?|w) ?){1,2}$"
 
 
 def seconds_in(text: str) -> int | None:

@@ -12,6 +12,7 @@ import re
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import LABEL_TEXT, Schema, mapping, named, text, whole
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import WHOLE_DAYS
 
 _TYPE_NAME = r"^[A-Za-z0-9][A-Za-z0-9-]{0,61}[A-Za-z0-9]$"
 _HOST_PART = r"[a-z0-9][a-z0-9-]{0,61}[a-z0-9]"
@@ -215,7 +216,7 @@ SLIPWAY = mapping(
                     },
                     ("quantile", "milliseconds"),
                 ),
-                "window": text("a number of days, for example 30d", pattern=r"^[1-9]\d*d$"),
+                "window": text("a number of days, for example 30d", pattern=WHOLE_DAYS),
             }
         ),
         "rollout": ROLLOUT,

@@ -15,6 +15,8 @@ import math
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import period
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import queries
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import PAGE, TICKET, Rule, alert
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Service
@@ -122,7 +124,11 @@ def warnings(service: Service) -> list[str]:
 
 
 def _days(service: Service) -> int:
-    return int(str(service.objectives.get("window", f"{_DEFAULT_DAYS}d")).removesuffix("d"))
+    text, where = str(service.objectives.get("window", _DEFAULT_DAYS)), f"objectives.window of {service.name}"
+    window = period(f"{text}d" if text.isdecimal() else text, where)
+    if window.seconds:
+        raise InvalidInput(f"{where} is {text!r}: write whole days, such as 30d or 4w")
+    return window.days
 
 
 def _objectives(service: Service) -> list[Objective]:

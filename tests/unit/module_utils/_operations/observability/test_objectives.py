@@ -8,6 +8,7 @@ import re
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import objectives
 from support.observability import service
 
@@ -37,6 +38,12 @@ def burns(name: str = "ErrorBudgetBurn", **wanted: Any) -> dict[str, tuple[str, 
 )
 def test_limits(wanted: dict[str, Any], found: dict[str, Any]) -> None:
     assert burns(**wanted) == found
+
+
+def test_a_window_is_whole_days_in_any_spelling() -> None:
+    assert burns(availability=99.9, window="1w") == burns(availability=99.9, window="7d")
+    with pytest.raises(InvalidInput, match="write whole days"):
+        burns(availability=99.9, window="36h")
 
 
 def test_slow_requests_have_a_budget_too() -> None:
