@@ -42,7 +42,7 @@ def test_the_example(services: dict[str, Any], check: bool) -> None:
     [
         ({"metrics": {"postgres": {"port": 1}}}, "metrics.postgres: is not a list"),
         ({"metrics": {"postgres": [{"namespace": "a", "service": "b"}]}}, "metrics.postgres[0]: `port` is missing"),
-        ({"metrics": {"postgres": [{"namespace": "a", "service": "b", "prt": 1}]}}, "unknown key `prt`; did you mean `port`?"),
+        ({"metrics": {"postgres": [{"namespace": "a", "service": "b", "prt": 1}]}}, "metrics.postgres[0].prt: unknown key; did you mean `port`?"),
         ({"metrics": {"postgres": [{"namespace": "a", "service": "b", "port": 70000}]}}, "metrics.postgres[0].port: `70000` is not a port"),
         ({"metrics": {"postgres": [{"namespace": "a;b", "service": "b", "port": 1}]}}, "metrics.postgres[0].namespace: `a;b` is not the name"),
         ({"metrics": {"postgres": [{"namespace": "a", "service": "b", "port": 1, "path": "metrics"}]}}, "is not a path; write for example /metrics"),

@@ -11,6 +11,7 @@ import json
 from collections.abc import Callable, Container, Iterable, Sequence
 from contextlib import suppress
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ADMITTED, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
@@ -180,9 +181,7 @@ def remove(client: Client, namespace: str, check: bool, progress: Progress) -> b
 def _await(client: Client, counts: Callable[[], bool], progress: Progress) -> None:
     """A dry run reaches only one API server of several, so all get their time first."""
     progress(Passing("waiting for the cluster to read the list of admitted images"))
-    client.until, until = None, client.clock() + _PATIENCE
+    client.until = None
     client.sleep(_RELOAD)
-    while not counts():
-        if client.clock() > until:
-            raise NotReady(f"nothing was released: after {_PATIENCE:.0f} s, {client.host} still uses the earlier list of admitted images; run this again")
-        client.sleep(0.2)
+    if not any(counts() for _ in Clock(client.clock, client.sleep).poll(_PATIENCE - _RELOAD, 0.2)):
+        raise NotReady(f"nothing was released: after {_PATIENCE:.0f} s, {client.host} still uses the earlier list of admitted images; run this again")

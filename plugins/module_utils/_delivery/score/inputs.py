@@ -13,9 +13,9 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.validator import deviations
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import schedule
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import host, label_name, label_value
@@ -181,9 +181,8 @@ def score_file(source: str, project: Path) -> Path:
 
 def _service(item: Values, index: int, project: Path) -> Service:
     where = f"slipway_services[{index}]" + (f" ({item['name']})" if item.get("name") else "")
-    for key in item:
-        if key not in _ITEM_KEYS:
-            raise InvalidInput(f"{where}: unknown key `{key}`; {did_you_mean(key, _ITEM_KEYS)}")
+    with wrong_at(where):
+        check_keys(item, _ITEM_KEYS)
     if not item.get("source"):
         raise InvalidInput(f"{where}: `source` is missing; set it to the folder that contains the service's {FILE_NAME}")
     amounts = _amounts(item.get("resources") or {}, where)

@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import junit, stored, table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.credentials import without_login
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import HOLDS, Answer, State
@@ -49,7 +50,7 @@ def of(answers: Sequence[Answer], context: AuditContext, environment: str, warni
         environment=environment,
         server=without_login(context.cluster.client.host),
         namespaces=list(context.namespaces),
-        time=str(stamp(context.now)),
+        time=stamp(context.now),
         probes=sorted(context.probes),
         requests=context.cluster.client.requests,
         counts={str(state): sum(one.state is state for one in answers) for state in reversed(State)},
@@ -78,8 +79,7 @@ def _since(moment: datetime | None, now: datetime) -> int:
 
 
 def age(seconds: int) -> str:
-    size, unit = next(((size, unit) for size, unit in ((86_400, "d"), (3600, "h"), (60, "min")) if seconds >= size), (0, ""))
-    return f"{seconds // size} {unit}" if size else "now"
+    return duration(seconds, units=1) if seconds >= 60 else "now"
 
 
 def lines(result: Result) -> Iterator[str]:

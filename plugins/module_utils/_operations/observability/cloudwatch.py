@@ -19,16 +19,15 @@ from itertools import groupby
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import period
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, objectives, receivers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import PAGE, RUNBOOKS, TICKET, Rule
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Service
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.objectives import LEAST, Burn, Limit
 
-_MINUTE = 60
+_MINUTE, _DAY = 60, 86_400
 # A query costs by the samples that it reads, so those that look far back run less often: each reads a few million samples a month.
 _INTERVALS = {"1h": _MINUTE, "6h": 10 * _MINUTE, "3d": 60 * _MINUTE}
-_SECONDS = {"s": 1, "m": _MINUTE, "h": 60 * _MINUTE, "d": 24 * 60 * _MINUTE}
-_DAY = _SECONDS["d"]
 _RUN = 30 * _MINUTE  # time for a job that saves
 _DESCRIPTION = 1024  # characters that CloudWatch accepts
 
@@ -125,7 +124,7 @@ def of_cluster(cluster: Cluster, expression: str) -> str:
 
 
 def _seconds(text: str) -> int:
-    return int(text[:-1]) * _SECONDS[text[-1]]
+    return int(period(text, zero=True).total_seconds())
 
 
 def _plain(text: str) -> str:
@@ -228,7 +227,7 @@ def total(balancer: str, metric: str, window: str, groups: str = "") -> str:
         'AvailabilityZone=""',
         f'TargetGroup=~"{groups}"' if groups else 'TargetGroup=""',
     ]
-    series, days = f"{{{','.join(labels)}}}", _seconds(window) // _DAY
+    series, days = f"{{{','.join(labels)}}}", period(window).days
     # A range may have 24 hours at most (https://dev.classmethod.jp/en/articles/cloudwatch-promql-30day-query-window/), so add up single days.
     daily = (f'label_replace(sum_over_time({series}[1d]{f" offset {day}d" if day else ""}),"day","{day}","day","")' for day in range(days))
     return f"sum{' by (TargetGroup)' if groups else ''} ({' or '.join(daily) if days > 1 else f'sum_over_time({series}[{window}])'})"

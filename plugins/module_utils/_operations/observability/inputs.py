@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.network import METRICS_PORT
 
@@ -78,7 +78,7 @@ class MonitoredEnvironment:
         return "|".join(service.name for service in self.services if service.routes) or ".+"
 
 
-def scene(params: Mapping[str, Any]) -> MonitoredEnvironment:
+def monitored(params: Mapping[str, Any]) -> MonitoredEnvironment:
     """Convert the module's options. Raise ``InvalidInput`` with the place of an invalid value."""
     for option in ("namespace", "monitoring_namespace"):
         _name(option, params[option])
@@ -150,9 +150,7 @@ def _endpoints(role: str, items: Any) -> list[Endpoint]:
 def _endpoint(role: str, where: str, item: Any) -> Endpoint:
     if not isinstance(item, Mapping):
         raise InvalidInput(f"{where}: is not a map of keys; write for example {{namespace: postgres, service: postgres-pods, port: 9187}}")
-    for key in item:
-        if key not in _KEYS:
-            raise InvalidInput(f"{where}: unknown key `{key}`; {did_you_mean(str(key), _KEYS)}")
+    check_keys(item, _KEYS, where)
     for key in _KEYS[:3]:
         if key not in item:
             raise InvalidInput(f"{where}: `{key}` is missing")

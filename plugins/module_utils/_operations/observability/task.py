@@ -59,7 +59,7 @@ class Result:
 
 
 def observability_config(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
-    monitored = inputs.scene(params)
+    monitored = inputs.monitored(params)
     targets = scrape.targets(monitored, alertmanager=bool(params["receivers"]))
     own = own_files.load(monitored.services)
     client = _client(params)

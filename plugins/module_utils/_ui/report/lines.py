@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
-from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import duration
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.changes import Action, Change
 

@@ -8,8 +8,8 @@ import unicodedata
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import duration
 
 PAUSES = (10.0, 20.0, 40.0, 80.0, 120.0)
 """Seconds of silence before each line of progress in a log. The last one repeats; pipelines end a job that is silent for ten minutes."""

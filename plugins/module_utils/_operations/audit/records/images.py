@@ -13,12 +13,13 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import tls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import attestations, findings, signatures
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Facts, short, span
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Facts, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded, proven, unknown
@@ -66,7 +67,7 @@ def _scan_of(records: Records, image: str, saved: _Scan | None) -> Iterator[Fact
     elif last.sample:
         yield failed(subject, "was scanned with the sample database only", "run playbooks/scan.yml where grype's database can be reached", last.time)
     elif records.now - last.time > _FRESH:
-        yield failed(subject, f"its last scan is older than {span(_FRESH)}", _SCAN, last.time)
+        yield failed(subject, f"its last scan is older than {duration(_FRESH)}", _SCAN, last.time)
     elif last.problem:
         yield unknown(subject, f"its scan has no result: {last.problem}", "mend that, and run playbooks/scan.yml", last.time)
     else:

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterator
 from functools import wraps
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import restored
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import drills
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, proven, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records

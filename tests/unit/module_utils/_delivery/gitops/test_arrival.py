@@ -10,10 +10,11 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrival import SyncState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pulled import Pulled
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import VERSION, Running
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import Running
 from support.repository import Repository
 
 pytestmark = pytest.mark.slow

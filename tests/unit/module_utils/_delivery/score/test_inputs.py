@@ -30,7 +30,7 @@ def test_inventory_values_become_texts() -> None:
     ("item", "expected"),
     [
         ({}, "slipway_services[0]: `source` is missing"),
-        ({"name": "hello", "source": "x", "replica": 1}, "slipway_services[0] (hello): unknown key `replica`; did you mean `replicas`?"),
+        ({"name": "hello", "source": "x", "replica": 1}, "slipway_services[0] (hello): replica: unknown key; did you mean `replicas`?"),
         ({"source": "x", "replicas": 0}, "replicas: 0 is not a whole number of at least 1"),
         ({"source": "x", "replicas": True}, "replicas: True is not a whole number of at least 1"),
         ({"source": "x", "replicas": "²"}, "replicas: '²' is not a whole number of at least 1"),

@@ -69,11 +69,12 @@ def silent_run(seconds: int, columns: int) -> list[str]:
 
 
 def test_a_log_gets_few_lines_but_is_never_silent_for_long() -> None:
-    assert [line.split()[0] for line in silent_run(400, columns=0)] == ["10s", "30s", "1m10s", "2m30s", "4m30s", "6m30s"]
+    times = [line.strip().partition("  ")[0] for line in silent_run(400, columns=0)]
+    assert times == ["10 s", "30 s", "1 min 10 s", "2 min 30 s", "4 min 30 s", "6 min 30 s"]
 
 
 def test_the_line_of_a_terminal_never_wraps() -> None:
-    assert silent_run(2, columns=21) == ["\r\x1b[K    0s  compiling 漢", "\r\x1b[K    1s  compiling 漢"]
+    assert silent_run(2, columns=22) == ["\r\x1b[K    0 s  compiling 漢", "\r\x1b[K    1 s  compiling 漢"]
 
 
 @pytest.mark.parametrize("number", [1, 3, 4, 200])
