@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 import threading
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
@@ -18,6 +18,7 @@ from typing import TypeVar
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, InvalidInput, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import Answer, Transport, connect
@@ -85,6 +86,10 @@ class Client:
     def access(self) -> Access:
         """The address and credentials, for connections that carry no JSON."""
         return self._transport.access
+
+    def poll(self, seconds: float, pause: float) -> Iterator[float]:
+        """Run ``Clock.poll`` on the client's clock."""
+        return Clock(self.clock, self.sleep).poll(seconds, pause)
 
     # -- verbs
 

@@ -126,11 +126,11 @@ def _announced(client: Client, api_version: str, name: str) -> Kind | None:
             return None
     except Denied:
         return None
-    until = client.clock() + _SERVED_WITHIN
-    while (kind := client.kind(api_version, name)) is None and client.clock() < until:
-        client.sleep(0.5)
+    for _ in client.poll(_SERVED_WITHIN, 0.5):
+        if kind := client.kind(api_version, name):
+            return kind
         client.forget_kinds()
-    return kind
+    return None
 
 
 def _defined(manifests: Iterable[Object]) -> dict[tuple[str, str], Kind]:

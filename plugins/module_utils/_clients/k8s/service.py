@@ -8,6 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -44,11 +45,8 @@ class Cluster:
     def wait(self, condition: Callable[[], bool], seconds: float, pause: float = 0.1) -> float | None:
         """Wait for a condition. Return the seconds that it took, or None after ``seconds``."""
         started = self.clock()
-        while not condition():
-            if self.clock() - started >= seconds:
-                return None
-            self.sleep(pause)
-        return self.clock() - started
+        met = any(condition() for _ in Clock(self.clock, self.sleep).poll(seconds, pause))
+        return self.clock() - started if met else None
 
 
 @dataclass(frozen=True)

@@ -86,12 +86,7 @@ def ready_within(client: Client, seconds: float, objects: Iterable[Object], sele
 
 def gone_within(client: Client, seconds: float, kind: Kind, namespace: str | None, name: str) -> bool:
     """Wait for the end of an object that was deleted. Return whether it came in time."""
-    deadline = client.clock() + seconds
-    while client.get(kind, namespace, name):
-        if client.clock() > deadline:
-            return False
-        client.sleep(0.2)
-    return True
+    return any(not client.get(kind, namespace, name) for _ in client.poll(seconds, 0.2))
 
 
 def until_bound(client: Client, namespace: str, name: str) -> None:

@@ -13,7 +13,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
@@ -137,7 +137,7 @@ def verify(
     uid = cluster.uid
     records = []
     for name in request.checks:
-        at, started = now().strftime("%Y-%m-%dT%H:%M:%SZ"), cluster.clock()
+        at, started = stamp(now()), cluster.clock()
         with watch() as strain:
             found, seen, images = _check(name, request, cluster, say, at)
         judgement = busy.excuse(found, strain)

@@ -12,10 +12,10 @@ from collections import deque
 from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -23,7 +23,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kube
 
 LINES = 100
 _PAUSE = 2.0
-_UNITS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
 _TIME = re.compile(r"([0-9]{4}-[0-9-]{5}T[0-9:]{8})(?:\.([0-9]{1,9}))?(Z|[+-][0-9:]{5})")
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
@@ -72,17 +71,6 @@ class Source:
 
 Gone = Callable[[LogFilter, Collection[Source]], list[Line]]
 """Returns the stored lines, except those of these containers."""
-
-
-def moment(text: str, now: datetime) -> datetime:
-    """Read the value of ``--since``. A time without a zone is in UTC, like those that are shown."""
-    try:
-        if re.fullmatch(r"(?:[0-9]{1,9}[smhd])+", text):
-            return now - timedelta(seconds=sum(int(count) * _UNITS[unit] for count, unit in re.findall(r"([0-9]+)(.)", text)))
-        found = datetime.fromisoformat(text)
-        return (found if found.tzinfo else found.replace(tzinfo=UTC)).astimezone(UTC)
-    except (ValueError, OverflowError):
-        raise InvalidInput(f"--since is `{text}`: write an age such as 30m, 2h or 7d, or a time such as 2026-12-01T10:00") from None
 
 
 def sortable(time: str) -> str:

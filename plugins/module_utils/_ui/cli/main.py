@@ -21,8 +21,9 @@ from typing import NoReturn
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import moment
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS, only_reads
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, named_services, say
@@ -189,7 +190,9 @@ def _key(place: EnvironmentSession, line: Line) -> int:
 
 def _logs(place: EnvironmentSession, line: Line) -> int:
     options, now = line.options, utc_now()
-    since, lines = logs.moment(options["since"], now) if "since" in options else None, line.number("lines", 0)
+    with wrong_at("--since"):
+        since = moment(options["since"], now, assume_utc=True) if "since" in options else None
+    lines = line.number("lines", 0)
     service = line.service and place.service(line.service)
     wanted = logs.LogFilter(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
 

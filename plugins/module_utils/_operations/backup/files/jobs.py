@@ -118,14 +118,15 @@ class Jobs:
 
     def until_none(self, find: Callable[[], list[Object]], seconds: float = _GONE_SECONDS) -> None:
         """Wait until a function finds no more objects."""
-        deadline, said = self.client.clock() + seconds, ""
-        while found := find():
+        said = ""
+        for _ in self.client.poll(seconds, 0.5):
+            if not (found := find()):
+                return
             what = "the {kind} {metadata[namespace]}/{metadata[name]}".format_map(found[0])
-            if self.client.clock() > deadline:
-                raise Busy(f"{what} is still there after {seconds:.0f} s: find out why with kubectl describe, and run the command again")
             if said != what:
                 self.site.progress(Passing(f"waiting for {(said := what)} to end"))
-            self.client.sleep(0.5)
+        advice = "find out why with kubectl describe, and run the command again"
+        raise Busy(f"{what} is still there after {seconds:.0f} s: {advice}")
 
     def until_ready(self, item: Object) -> None:
         wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.site.progress)

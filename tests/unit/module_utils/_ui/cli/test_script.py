@@ -191,7 +191,7 @@ def test_loki_adds_the_lines_of_pods_that_are_gone(project, teams_loki, process)
     alive = "shop-6d4b75cb6d-aaaaa"
     push(teams_loki, alive, 1, "hello")
     project.answers |= {"ns/pods": {"items": [running(alive)]}, f"ns/pods/{alive}/log": "2999-01-01T00:00:00Z hello"}
-    out, err, status = project.run("logs", "--since", "1h", *(["--process", process] if process else []))
+    out, err, status = project.run("logs", "--since", "30min", *(["--process", process] if process else []))
     wanted = [f"{pod} bye" for name, pod in pods if process in ("", name)] + ([f"{alive} hello"] if process in ("", "web") else [])
     assert ([line[21:] for line in out.splitlines()], err, status) == (wanted, "", 0)
 
