@@ -16,10 +16,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Applied, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    AUTOSCALER,
     BUILT_IN,
     DATA_KINDS,
     FOUNDATIONS,
     JOBS,
+    NAMESPACE,
     WORKLOADS,
     Key,
     Object,
@@ -28,7 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 )
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import comparable, diff
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ownership import settled
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import NAMESPACE, Item, Plan, Request, group_of, obsolete, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Item, Plan, Request, group_of, obsolete, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import Target, until_ready
 
 KEEP_ANNOTATION = "slipway.platform/prune"
@@ -132,9 +134,8 @@ def ensure_namespace(client: Client, request: Request) -> bool:
     """Create the namespace of the set's parent if it does not exist, from the set's own manifest if there is one. Return True if it was created."""
     if client.get(NAMESPACE, None, request.namespace) is not None:
         return False
-    bare = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": request.namespace}}
     own = (m for m in request.manifests if m["kind"] == "Namespace" and m["metadata"]["name"] == request.namespace)
-    client.apply(NAMESPACE, next(own, bare))
+    client.apply(NAMESPACE, next(own, NAMESPACE.manifest(request.namespace)))
     return True
 
 
@@ -227,7 +228,7 @@ def _pass_replicas(client: Client, planned: Plan, request: Request) -> None:
     autoscalers.hold(client, planned)
     for key, live in autoscalers.replaced(planned).items():
         if request.prune and not _stays(key, live):
-            client.delete(autoscalers.AUTOSCALER, key.namespace, key.name, uid=live["metadata"]["uid"])
+            client.delete(AUTOSCALER, key.namespace, key.name, uid=live["metadata"]["uid"])
 
 
 def _with_account(item: Item) -> Item:
@@ -298,8 +299,7 @@ def _prune(client: Client, planned: Plan, request: Request) -> list[Outcome]:
         key, live = entry
         if _stays(key, live) or key in request.keep:
             return Outcome(key, live, live, kept=True)
-        group, version = split_api_version(live["apiVersion"])
-        kind = client.kind(f"{group}/{version}" if group else version, live["kind"])
+        kind = client.kind(live["apiVersion"], live["kind"])
         if kind is not None:
             client.delete(kind, key.namespace or None, key.name, uid=live["metadata"]["uid"], dry_run=request.check)
         return Outcome(key, live, None)

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Key, Kind, Object
 
@@ -63,7 +64,7 @@ class ApplySet:
     def member(self, manifest: Object) -> Object:
         """Return the manifest with the label of a member. The argument is not changed."""
         metadata = manifest["metadata"]
-        return manifest | {"metadata": metadata | {"labels": (metadata.get("labels") or {}) | {PART_OF: self.id}}}
+        return manifest | {"metadata": metadata | {"labels": labels.of(manifest) | {PART_OF: self.id}}}
 
     def parent(self, scope: Scope) -> Object:
         annotations = {

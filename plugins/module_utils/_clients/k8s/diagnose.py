@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.caus
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot, name_of, namespace_of, show, times
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, conditions
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, condition
 
 _FAILED_STEPS = {
     "Job": "read the log above, correct the cause, and run the same command again: a failed Job is created anew",
@@ -19,34 +19,34 @@ _FAILED_STEPS = {
 }
 
 
-def findings(live: Object, judged: Verdict, scene: PodSnapshot) -> list[Finding]:
+def findings(live: Object, judged: Verdict, snapshot: PodSnapshot) -> list[Finding]:
     """Return all known reasons why an object is not ready."""
     if live["kind"] in ("Deployment", "StatefulSet", "DaemonSet") and _not_observed(live):
         return []  # the problems of its pods belong to the previous version
-    found = [f for pod in scene.pods_of(live) for f in pod_findings(pod, scene)]
-    found += _creation_findings(live, scene)
+    found = [f for pod in snapshot.pods_of(live) for f in pod_findings(pod, snapshot)]
+    found += _creation_findings(live, snapshot)
     if live["kind"] == "PersistentVolumeClaim":
-        found += _claim_findings(live, scene)
+        found += _claim_findings(live, snapshot)
     if "gateway.networking.k8s.io" in live["apiVersion"]:
         found += _gateway_findings(live, judged)
     if judged.state == "failed" and not any(f.grace is not None for f in found):
         found.append(Finding(name_of(live), f"{live['kind']}Failed", judged.reason, _FAILED_STEPS.get(live["kind"], "see its events"), 0, namespace_of(live)))
     if live["kind"] == "Job":
-        found = _job_findings(live, judged, found, scene)
+        found = _job_findings(live, judged, found, snapshot)
     if judged.state == "failed":  # the verdict is final, and so are the findings that explain it
         found = [replace(f, grace=0.0) for f in found]
     return found
 
 
-def _creation_findings(live: Object, scene: PodSnapshot) -> Iterator[Finding]:
+def _creation_findings(live: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
     """Find out why pods could not be created: quota, Pod Security, admission."""
     if live["kind"] not in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job"):
         return
-    creator = scene.replica_set_of(live) if live["kind"] == "Deployment" else live
+    creator = snapshot.replica_set_of(live) if live["kind"] == "Deployment" else live
     if creator is None:
         return
-    failure = conditions(creator).get("ReplicaFailure", {})
-    event = next((e for e in reversed(scene.events_of(creator)) if e.get("reason") in ("FailedCreate", "SuccessfulCreate")), None)
+    failure = condition(creator, "ReplicaFailure")
+    event = next((e for e in reversed(snapshot.events_of(creator)) if e.get("reason") in ("FailedCreate", "SuccessfulCreate")), None)
     stuck = bool(event and event.get("reason") == "FailedCreate")
     message = failure.get("message", "") if failure.get("status") == "True" else event.get("message", "") if event and stuck else ""
     cause = first_match(CREATE_CAUSES, message) if message else None
@@ -55,9 +55,9 @@ def _creation_findings(live: Object, scene: PodSnapshot) -> Iterator[Finding]:
         yield Finding(name_of(live), cause.reason, text, cause.next_step, cause.grace, namespace_of(live), event=show(event) if event and stuck else message)
 
 
-def _job_findings(live: Object, judged: Verdict, found: list[Finding], scene: PodSnapshot) -> list[Finding]:
+def _job_findings(live: Object, judged: Verdict, found: list[Finding], snapshot: PodSnapshot) -> list[Finding]:
     """Explain a Job that failed, or whose pods failed twice, by the exit and the log of its last pod."""
-    pods = sorted(scene.pods_of(live), key=lambda p: str(p["metadata"].get("creationTimestamp", "")))
+    pods = sorted(snapshot.pods_of(live), key=lambda p: str(p["metadata"].get("creationTimestamp", "")))
     failed = [p for p in pods if (p.get("status") or {}).get("phase") == "Failed"]
     exits = [f for f in found if f.reason in ("ContainerFailed", "OOMKilled", "JobFailed")]
     if not failed or (judged.state != "failed" and len(failed) < 2):
@@ -75,8 +75,8 @@ def _job_findings(live: Object, judged: Verdict, found: list[Finding], scene: Po
     return [job, *(f for f in found if f not in exits)]
 
 
-def _claim_findings(live: Object, scene: PodSnapshot) -> Iterator[Finding]:
-    event = next((e for e in reversed(scene.events_of(live)) if e.get("type") == "Warning"), None)
+def _claim_findings(live: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
+    event = next((e for e in reversed(snapshot.events_of(live)) if e.get("type") == "Warning"), None)
     if event is not None:
         storage = live["spec"].get("storageClassName") or "the default"
         text = f"it has no volume: {event.get('message', '')}"

@@ -15,7 +15,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Kind, Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY, Kind, Object, pod_of
 
 LABEL, AMBIENT = "istio.io/dataplane-mode", "ambient"
 TUNNEL = 15008
@@ -36,7 +37,7 @@ def template(manifest: Object) -> Object | None:
 
 def labelled(pod: Mapping[str, Any]) -> bool:
     """Tell whether a pod or a template asks for the mesh."""
-    return ((pod.get("metadata") or {}).get("labels") or {}).get(LABEL) == AMBIENT
+    return labels.of(pod).get(LABEL) == AMBIENT
 
 
 def captured(pod: Mapping[str, Any]) -> bool:
@@ -52,15 +53,14 @@ def plain_ports_name(service: str) -> str:
 def gate(namespace: str, closed: bool) -> list[Object]:
     """Return the objects that a namespace needs while any of its pods is in the mesh."""
 
-    def made(api: str, kind: str, name: str, spec: Object) -> Object:
-        metadata = {"name": name, "namespace": namespace, "labels": {"app.kubernetes.io/managed-by": "slipway"}}
-        return {"apiVersion": api, "kind": kind, "metadata": metadata, "spec": spec}
+    def made(kind: Kind, name: str, spec: Object) -> Object:
+        return kind.manifest(name, namespace, {labels.MANAGED: "slipway"}, spec=spec)
 
     probes = {"ingress": [{"from": [{"ipBlock": {"cidr": cidr}} for cidr in _KUBELET]}], "podSelector": {"matchLabels": {LABEL: AMBIENT}}}
     return [
-        made("networking.k8s.io/v1", "NetworkPolicy", _PROBES, probes | {"policyTypes": ["Ingress"]}),
-        made(AUTHENTICATION.api_version, AUTHENTICATION.kind, GATE, {"mtls": {"mode": "STRICT" if closed else "PERMISSIVE"}}),
-        made(AUTHORIZATION.api_version, AUTHORIZATION.kind, GATE, {"action": "ALLOW", **({} if closed else {"rules": [{}]})}),
+        made(NETWORK_POLICY, _PROBES, probes | {"policyTypes": ["Ingress"]}),
+        made(AUTHENTICATION, GATE, {"mtls": {"mode": "STRICT" if closed else "PERMISSIVE"}}),
+        made(AUTHORIZATION, GATE, {"action": "ALLOW", **({} if closed else {"rules": [{}]})}),
     ]
 
 

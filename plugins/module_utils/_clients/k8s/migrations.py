@@ -13,9 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import JOB, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_INPUTS, id_of, service_of
 
-_RELEASED = f"app.kubernetes.io/component=migration,{PART_OF}"
+_RELEASED = f"{COMPONENT}=migration,{PART_OF}"
 
 
 def inputs_of(manifest: Object) -> str:
@@ -37,7 +38,7 @@ def proof(job: Object, live: Iterable[Object]) -> Object | None:
     own = [each for each in live if each["kind"] == "Job" and service_of(each) == service_of(job)] if inputs_of(job) else []
     if len(own) != 1 or id_of(own[0]) == id_of(job) or inputs_of(own[0]) != inputs_of(job) or own[0]["metadata"].get("deletionTimestamp"):
         return None
-    return own[0] if ready.conditions(own[0]).get("Complete", {}).get("status") == "True" else None
+    return own[0] if ready.is_true(own[0], "Complete") else None
 
 
 def baseline(before: Sequence[Object], after: Sequence[Object], live: Sequence[Object]) -> list[Object]:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import applyset, migrations
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import applyset, labels, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DEFINITION, Key, Kind, Object, split_api_version
@@ -150,7 +150,7 @@ def _with_live(client: Client, item: Item, members: Mapping[Key, Object], absent
     if live is None and item.kind is not None and item.key.namespace not in absent:
         # The object is not a member yet, but may already exist and is about to join the set.
         live = client.get(item.kind, item.key.namespace or None, item.key.name)
-        owner = ((live or {}).get("metadata", {}).get("labels") or {}).get(applyset.PART_OF)
+        owner = labels.of(live or {}).get(applyset.PART_OF)
         if owner and owner != group_of(request).id and not request.force:
             raise Conflict(
                 f"{item.key} at {client.host} belongs to another set ({owner}): remove it from one of the two, or take it over with force: true",

@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
 _TEMPLATE_GENERATION = "deprecated.daemonset.template.generation"
@@ -70,7 +71,7 @@ def owned(live: Object, owner: Object) -> bool:
 
 
 def label(live: Object, name: str) -> str:
-    return str((live["metadata"].get("labels") or {}).get(name, ""))
+    return str(labels.of(live).get(name, ""))
 
 
 def annotation(live: Object, name: str) -> str:

@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.caus
 )
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot, latest, name_of, namespace_of, show, times
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import conditions
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition
 
 _KILLED = 128 + 9
 _NO_NODE = 8.0
@@ -37,19 +37,19 @@ _FAILED_PULL = "Failed to pull image"
 _REPEATED = re.compile(r"(?<=: )(?:failed to (?:pull and unpack image|resolve reference) \"[^\"]+\": )+")
 
 
-def pod_findings(pod: Object, scene: PodSnapshot) -> list[Finding]:
+def pod_findings(pod: Object, snapshot: PodSnapshot) -> list[Finding]:
     status = pod.get("status") or {}
     if status.get("phase") == "Succeeded":
         return []
-    found = [*_scheduling(pod, scene), *_mounts(pod, scene)]
+    found = [*_scheduling(pod, snapshot), *_mounts(pod, snapshot)]
     for statuses, label, specs in (
         (status.get("initContainerStatuses"), "init container ", pod["spec"].get("initContainers")),
         (status.get("containerStatuses"), "", pod["spec"].get("containers")),
     ):
         for container in statuses or []:
             spec: Object = next((s for s in specs or [] if s["name"] == container["name"]), {})
-            found += _container_findings(pod, container, spec, label, scene)
-    if scene.restarted_at(pod):
+            found += _container_findings(pod, container, spec, label, snapshot)
+    if snapshot.restarted_at(pod):
         found = [each if each.grace is None else replace(each, grace=max(each.grace, _AFTER_RESTART)) for each in found]
     if status.get("phase") == "Failed" and status.get("reason") in ("Evicted", "UnexpectedAdmissionError", "NodeAffinity", "OutOfcpu", "OutOfmemory"):
         found.append(_of(pod, status["reason"], status.get("message", "refused by its node"), "see the node's capacity and the pod's requests", 8))
@@ -58,7 +58,7 @@ def pod_findings(pod: Object, scene: PodSnapshot) -> list[Finding]:
 
 def unschedulable(pod: Object) -> bool:
     """Return whether the scheduler found no node for the pod."""
-    scheduled = conditions(pod).get("PodScheduled", {})
+    scheduled = condition(pod, "PodScheduled")
     return scheduled.get("status") == "False" and scheduled.get("reason") == "Unschedulable"
 
 
@@ -67,17 +67,17 @@ def ended_with_its_node(end: Mapping[str, Any]) -> bool:
     return end.get("reason") in ("Unknown", "ContainerStatusUnknown")
 
 
-def _scheduling(pod: Object, scene: PodSnapshot) -> Iterator[Finding]:
+def _scheduling(pod: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
     if not unschedulable(pod):
         return
-    message = f"no node can run it: {conditions(pod)['PodScheduled'].get('message', '')}"
+    message = f"no node can run it: {condition(pod, 'PodScheduled').get('message', '')}"
     step = (
         _unlabelled(pod)
         if "(missing required label)" in message
         else "lower its requests, or add nodes; check node selectors, taints, zones and the claims it mounts"
     )
-    grace = None if scene.node_comes(pod) else _NO_NEW_NODE if scene.adds_nodes else _NO_NODE
-    yield _of(pod, "Unschedulable", message, step, grace, event=latest(scene.events_of(pod), "FailedScheduling"))
+    grace = None if snapshot.node_comes(pod) else _NO_NEW_NODE if snapshot.adds_nodes else _NO_NODE
+    yield _of(pod, "Unschedulable", message, step, grace, event=latest(snapshot.events_of(pod), "FailedScheduling"))
 
 
 def _unlabelled(pod: Object) -> str:
@@ -90,8 +90,8 @@ def _unlabelled(pod: Object) -> str:
     )
 
 
-def _mounts(pod: Object, scene: PodSnapshot) -> Iterator[Finding]:
-    events = scene.events_of(pod)
+def _mounts(pod: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
+    events = snapshot.events_of(pod)
     for event in reversed(events):
         if event.get("reason") in ("FailedMount", "FailedAttachVolume"):
             cause = first_match(MOUNT_CAUSES, event.get("message", ""))
@@ -100,16 +100,16 @@ def _mounts(pod: Object, scene: PodSnapshot) -> Iterator[Finding]:
             return
 
 
-def _container_findings(pod: Object, status: Object, spec: Object, label: str, scene: PodSnapshot) -> list[Finding]:
+def _container_findings(pod: Object, status: Object, spec: Object, label: str, snapshot: PodSnapshot) -> list[Finding]:
     name, state = status["name"], status.get("state") or {}
     waiting = state.get("waiting") or {}
     reason, message = waiting.get("reason", ""), waiting.get("message", "")
-    events = [e for e in scene.events_of(pod) if (e.get("involvedObject") or {}).get("fieldPath", "").endswith("{" + name + "}")]
+    events = [e for e in snapshot.events_of(pod) if (e.get("involvedObject") or {}).get("fieldPath", "").endswith("{" + name + "}")]
     if reason in ("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"):
         pull = next((e.get("message", "") for e in reversed(events) if e.get("message", "").startswith(_FAILED_PULL)), message)
         cause = first_match(IMAGE_CAUSES, f"{reason} {pull} {message}")
         assert cause is not None  # the last row matches everything
-        if cause.reason == "ImageUnauthorized" and _secret_unread(scene.events_of(pod), events):
+        if cause.reason == "ImageUnauthorized" and _secret_unread(snapshot.events_of(pod), events):
             cause = UNREAD_PULL_SECRET
         text = f"{label}image {spec.get('image') or status.get('image', '')} cannot be pulled: {cause.message}"
         return [_of(pod, cause.reason, text, cause.next_step, cause.grace, container=name, event=_REPEATED.sub("", pull or message))]
@@ -117,7 +117,7 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
         cause = first_match([UNREAD_CONFIGURATION], message) or WAITING_CAUSES[reason]
         return [_of(pod, cause.reason, f"{label}{cause.text(message)}", cause.next_step, cause.grace, container=name, event=latest(events, "Failed"))]
     end = _last_end(status)
-    shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= scene.restarted_at(pod)
+    shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= snapshot.restarted_at(pod)
     with_node = shut_down or ended_with_its_node(end)
     exits = [] if with_node else [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
     found = exits or [*_probes(pod, status, spec, events)]

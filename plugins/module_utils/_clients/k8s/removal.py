@@ -14,13 +14,12 @@ from dataclasses import dataclass, field
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, NotReady, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DATA_KINDS, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, DATA_KINDS, GATEWAY, NAMESPACE, SERVICE, VOLUME, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.membership import Member, cluster_wide, owners
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import name_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import conditions
 
-NAMESPACE, VOLUME, SERVICE = (BUILT_IN["", "v1", kind] for kind in ("Namespace", "PersistentVolume", "Service"))
-INGRESS = BUILT_IN["networking.k8s.io", "v1", "Ingress"]
-GATEWAY = Kind("gateway.networking.k8s.io", "v1", "Gateway", "gateways", True)
+INGRESS = BY_NAME["Ingress"]
 SYSTEM = ("default", "kube-node-lease", "kube-public", "kube-system")
 """Namespaces of every cluster, which cannot or should not be deleted."""
 _POLL, _LINE = 2.0, 15.0
@@ -164,7 +163,7 @@ class _Work:
 def _held(live: Object) -> str:
     """Return the reason why an object still exists: its finalizers, or the conditions of a namespace."""
     finalizers = live["metadata"].get("finalizers") or []
-    conditions = (live.get("status") or {}).get("conditions") or []
-    said = [each["message"] for each in conditions if live["kind"] == "Namespace" and each.get("status") == "True" and each.get("message")]
+    told = conditions(live).values() if live["kind"] == "Namespace" else ()
+    said = [each["message"] for each in told if each.get("status") == "True" and each.get("message")]
     held = said or ([f"held by {', '.join(finalizers)}"] if finalizers else [])
     return f" ({'; '.join(held)})" if held else ""

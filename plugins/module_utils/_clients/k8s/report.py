@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, conditions
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, is_ready
 
 NEW_NODE = "waiting for a new node"
 _WORDS = {
@@ -54,14 +54,14 @@ def report(host: str, pending: Sequence[tuple[str, Verdict]], worst: Finding | N
     return NotReady("\n".join(lines), **facts)
 
 
-def pod_states(live: Object, scene: PodSnapshot) -> Iterator[tuple[str, str]]:
+def pod_states(live: Object, snapshot: PodSnapshot) -> Iterator[tuple[str, str]]:
     """Yield the pods of a workload that are not ready, each with a short state for the live line."""
-    for pod in scene.pods_of(live) if live["kind"] != "Pod" else []:
-        if conditions(pod).get("Ready", {}).get("status") != "True" and (pod.get("status") or {}).get("phase") != "Succeeded":
-            yield pod["metadata"]["name"], _word(pod, scene)
+    for pod in snapshot.pods_of(live) if live["kind"] != "Pod" else []:
+        if not is_ready(pod) and (pod.get("status") or {}).get("phase") != "Succeeded":
+            yield pod["metadata"]["name"], _word(pod, snapshot)
 
 
-def _word(pod: Object, scene: PodSnapshot) -> str:
+def _word(pod: Object, snapshot: PodSnapshot) -> str:
     status = pod.get("status") or {}
     for container in [*(status.get("initContainerStatuses") or []), *(status.get("containerStatuses") or [])]:
         reason = (container.get("state", {}).get("waiting") or {}).get("reason", "")
@@ -69,7 +69,7 @@ def _word(pod: Object, scene: PodSnapshot) -> str:
             return str(reason)
     if status.get("phase") == "Failed":
         return "failed"
-    if not pod["spec"].get("nodeName") and scene.node_comes(pod):
+    if not pod["spec"].get("nodeName") and snapshot.node_comes(pod):
         return NEW_NODE
-    last = next((e["reason"] for e in reversed(scene.events_of(pod)) if e.get("reason") in _WORDS), "")
+    last = next((e["reason"] for e in reversed(snapshot.events_of(pod)) if e.get("reason") in _WORDS), "")
     return _WORDS.get(last, "pending")

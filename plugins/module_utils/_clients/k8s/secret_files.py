@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
 
 
 def read_secrets(files: Sequence[Mapping[str, Any]], namespace: str, check: bool) -> list[Object]:
@@ -18,7 +18,7 @@ def read_secrets(files: Sequence[Mapping[str, Any]], namespace: str, check: bool
     secrets: dict[tuple[str, str], Object] = {}
     for entry in files:
         place = (entry.get("namespace") or namespace, entry["name"])
-        fresh = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": place[1], "namespace": place[0]}, "type": entry["type"], "data": {}}
+        fresh = SECRET.manifest(place[1], place[0], type=entry["type"], data={})
         secret = secrets.setdefault(place, fresh)
         if secret["type"] != entry["type"]:
             raise InvalidInput(f"Secret {place[0]}/{place[1]} has the types {secret['type']} and {entry['type']}: choose one")

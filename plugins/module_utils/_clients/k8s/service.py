@@ -6,16 +6,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Execute, Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind
-
-Object = dict[str, Any]
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
 
 DEPLOYMENT, ENDPOINT_SLICE = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["discovery.k8s.io", "v1", "EndpointSlice"]
 CONFIG_MAP, NAMESPACE, POD, SECRET = (BUILT_IN["", "v1", kind] for kind in ("ConfigMap", "Namespace", "Pod", "Secret"))
@@ -89,15 +86,15 @@ class Subject:
 
     def ready_endpoints(self, cluster: Cluster) -> set[str]:
         """Return the names of the pods that the service's EndpointSlices list as ready."""
-        slices = cluster.client.find(ENDPOINT_SLICE, self.namespace, f"kubernetes.io/service-name={self.service}")
+        slices = cluster.client.find(ENDPOINT_SLICE, self.namespace, f"{labels.SERVICE_NAME}={self.service}")
         endpoints = [endpoint for piece in slices for endpoint in piece.get("endpoints") or []]
         return {endpoint["targetRef"]["name"] for endpoint in endpoints if endpoint.get("conditions", {}).get("ready") and "targetRef" in endpoint}
 
 
 def pods_of(cluster: Cluster, deployment: Object) -> list[Object]:
     """Return all pods of a Deployment, with those that are ending."""
-    labels = ",".join(f"{key}={value}" for key, value in sorted(deployment["spec"]["selector"]["matchLabels"].items()))
-    return cluster.client.find(POD, deployment["metadata"]["namespace"], labels)
+    selector = labels.matching(deployment["spec"]["selector"]["matchLabels"])
+    return cluster.client.find(POD, deployment["metadata"]["namespace"], selector)
 
 
 def is_ready(pod: Object) -> bool:

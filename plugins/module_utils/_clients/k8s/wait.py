@@ -13,7 +13,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import diagnose, report, writable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, CLAIM, Key, Kind, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    BY_NAME,
+    CLAIM,
+    POD,
+    REPLICA_SET,
+    Key,
+    Kind,
+    Object,
+    kind_of,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings, unschedulable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, verdict
@@ -26,7 +35,6 @@ OUTAGE_SECONDS = 15.0
 """Time for which the API server may be away. Its restart is no reason to abandon a release."""
 _BINDING_SECONDS = 120
 _RUNS_PODS = {"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "Pod"}
-_POD, _EVENT, _REPLICA_SET = (BUILT_IN[key] for key in (("", "v1", "Pod"), ("", "v1", "Event"), ("apps", "v1", "ReplicaSet")))
 
 
 @dataclass(frozen=True)
@@ -57,16 +65,16 @@ def until_ready(client: Client, targets: Iterable[Target], selector: str, progre
             pending = _judge(latest[target.key] for target, _ in pending)
             if client.clock() < min(diagnosed + DIAGNOSIS_SECONDS, client.until or math.inf):
                 continue
-            scene = _scene(client, [target for target, _ in pending])
+            snapshot = _snapshot(client, [target for target, _ in pending])
         except Unreachable:
             if client.clock() - answered > OUTAGE_SECONDS:
                 raise
             continue
         answered = diagnosed = client.clock()
-        _raise_if_failed(client, pending, scene, seen)
-        _unblock(client, [target for target, _ in pending], scene, progress)
-        pending = [(t, v) for t, v in pending if not _waits_for_pod(t, scene)]
-        text = _line(pending, scene)
+        _raise_if_failed(client, pending, snapshot, seen)
+        _unblock(client, [target for target, _ in pending], snapshot, progress)
+        pending = [(t, v) for t, v in pending if not _waits_for_pod(t, snapshot)]
+        text = _line(pending, snapshot)
         if text and (text != line or answered - spoken >= HEARTBEAT_SECONDS):
             line, spoken = text, answered
             progress(Passing(text))
@@ -75,7 +83,7 @@ def until_ready(client: Client, targets: Iterable[Target], selector: str, progre
 
 def ready_within(client: Client, seconds: float, objects: Iterable[Object], selector: str, progress: Callable[[str], None]) -> list[Object]:
     """Run ``until_ready`` for live objects of built-in kinds, with a client that has no deadline of its own."""
-    kinds = ((BUILT_IN[(*split_api_version(each["apiVersion"]), each["kind"])], each) for each in objects)
+    kinds = ((kind_of(each), each) for each in objects)
     targets = [Target(Key(kind.group, kind.kind, each["metadata"]["namespace"], each["metadata"]["name"]), kind, each) for kind, each in kinds]
     client.until = client.clock() + seconds
     try:
@@ -94,18 +102,18 @@ def until_bound(client: Client, namespace: str, name: str) -> None:
 
     If both are new, the controller's first attempt often fails. It tries again when the claim changes, or else after 15 seconds.
     """
-    kind, deadline = CLAIM, client.clock() + _BINDING_SECONDS
-    while ((client.get(kind, namespace, name) or {}).get("status") or {}).get("phase") == "Pending":
+    deadline = client.clock() + _BINDING_SECONDS
+    while ((client.get(CLAIM, namespace, name) or {}).get("status") or {}).get("phase") == "Pending":
         if client.clock() > deadline:
             raise NotReady(f"the claim {namespace}/{name} did not get its volume within {_BINDING_SECONDS} s: kubectl describe tells why")
         client.sleep(POLL_SECONDS)
         for value in ("true", None):
-            client.merge(kind, namespace, name, {"metadata": {"annotations": {"slipway.platform/waiting": value}}})
+            client.merge(CLAIM, namespace, name, {"metadata": {"annotations": {"slipway.platform/waiting": value}}})
 
 
-def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], scene: PodSnapshot, seen: dict[tuple[str, ...], float]) -> None:
+def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], snapshot: PodSnapshot, seen: dict[tuple[str, ...], float]) -> None:
     """Raise if a cause has persisted for its grace, or if the time is up. ``seen`` stores since when each cause exists."""
-    found = [f for target, judged in pending for f in diagnose.findings(target.live, judged, scene)]
+    found = [f for target, judged in pending for f in diagnose.findings(target.live, judged, snapshot)]
     now = client.clock()
     since = {f.id: seen.get(f.id, now) for f in found}
     seen.clear()
@@ -113,7 +121,7 @@ def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], scen
     definite = [f for f in found if f.grace is not None and now - since[f.id] >= f.grace]
     expired = client.until is not None and now >= client.until
     if pending and (definite or expired):
-        raise _not_ready(client, pending, definite or found, scene, expired and not definite)
+        raise _not_ready(client, pending, definite or found, snapshot, expired and not definite)
 
 
 def _judge(targets: Iterable[Target]) -> list[tuple[Target, Verdict]]:
@@ -131,12 +139,12 @@ def _observe(client: Client, targets: list[Target], selector: str) -> list[Targe
     return [Target(t.key, t.kind, live[t.key.kind, t.key.namespace, t.key.name]) for t in targets]
 
 
-def _scene(client: Client, targets: list[Target]) -> PodSnapshot:
+def _snapshot(client: Client, targets: list[Target]) -> PodSnapshot:
     """Read the pods, replica sets and events in the namespaces of the targets that are not ready."""
     running = sorted({t.key.namespace for t in targets if t.key.kind in _RUNS_PODS})
     deploying = sorted({t.key.namespace for t in targets if t.key.kind == "Deployment"})
     eventful = sorted({t.key.namespace for t in targets if t.key.kind in _RUNS_PODS or t.key.kind == "PersistentVolumeClaim"})
-    wanted = [(_POD, n) for n in running] + [(_REPLICA_SET, n) for n in deploying] + [(_EVENT, n) for n in eventful]
+    wanted = [(POD, n) for n in running] + [(REPLICA_SET, n) for n in deploying] + [(BY_NAME["Event"], n) for n in eventful]
     lists = client.map(lambda place: client.find(*place), wanted)
     found: dict[str, list[Object]] = {"Pod": [], "ReplicaSet": [], "Event": []}
     for (kind, _), items in zip(wanted, lists, strict=True):
@@ -145,7 +153,7 @@ def _scene(client: Client, targets: list[Target]) -> PodSnapshot:
     return PodSnapshot(found["Pod"], found["ReplicaSet"], found["Event"], adds_nodes)
 
 
-def _unblock(client: Client, targets: Iterable[Target], scene: PodSnapshot, progress: Callable[[str], None]) -> None:
+def _unblock(client: Client, targets: Iterable[Target], snapshot: PodSnapshot, progress: Callable[[str], None]) -> None:
     """Delete broken pods of an earlier version. A StatefulSet replaces them only once they are ready, which they never are.
 
     https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#forced-rollback
@@ -153,35 +161,37 @@ def _unblock(client: Client, targets: Iterable[Target], scene: PodSnapshot, prog
     for target in targets:
         if target.key.kind != "StatefulSet" or (target.live["spec"].get("updateStrategy") or {}).get("type") == "OnDelete":
             continue
-        for pod in scene.outdated_pods_of(target.live):
-            if any(finding.grace is not None for finding in pod_findings(pod, scene)):
+        for pod in snapshot.outdated_pods_of(target.live):
+            if any(finding.grace is not None for finding in pod_findings(pod, snapshot)):
                 name = pod["metadata"]["name"]
-                if client.delete(_POD, target.key.namespace, name, uid=pod["metadata"]["uid"]):
+                if client.delete(POD, target.key.namespace, name, uid=pod["metadata"]["uid"]):
                     progress(f"deleted {name}: it has the previous version, is broken and blocks the update")
 
 
-def _waits_for_pod(target: Target, scene: PodSnapshot) -> bool:
+def _waits_for_pod(target: Target, snapshot: PodSnapshot) -> bool:
     """Return whether a claim waits for its first pod. Its volume is created only then, so the claim is as ready as it can be."""
-    events = scene.events_of(target.live)
+    events = snapshot.events_of(target.live)
     return target.key.kind == "PersistentVolumeClaim" and bool(events) and events[-1].get("reason") == "WaitForFirstConsumer"
 
 
-def _line(pending: list[tuple[Target, Verdict]], scene: PodSnapshot) -> str:
+def _line(pending: list[tuple[Target, Verdict]], snapshot: PodSnapshot) -> str:
     parts = []
     for target, judged in pending:
-        pods = [f"{name} {state}" for name, state in report.pod_states(target.live, scene)]
+        pods = [f"{name} {state}" for name, state in report.pod_states(target.live, snapshot)]
         parts.append(f"{target.key.name} {judged.progress}" + (f" ({', '.join(pods[:3])})" if pods else ""))
     more = [f"and {len(parts) - 4} more"] if len(parts) > 4 else []
     patience = ["a new node takes about a minute"] if any(report.NEW_NODE in part for part in parts) else []
     return " · ".join([*parts[:4], *more, *patience])
 
 
-def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: list[Finding], scene: PodSnapshot, expired: bool) -> NotReady:
+def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: list[Finding], snapshot: PodSnapshot, expired: bool) -> NotReady:
     worst = report.most_telling(findings)
     logs = client.log(worst.namespace, worst.pod, worst.container, previous=worst.previous) if worst and worst.pod and worst.container else []
     if worst and not logs and worst.pod and worst.container and worst.previous:
         logs = client.log(worst.namespace, worst.pod, worst.container)
-    pod = next((each for each in scene.pods if worst and (each["metadata"].get("namespace"), each["metadata"]["name"]) == (worst.namespace, worst.pod)), None)
+    pod = next(
+        (each for each in snapshot.pods if worst and (each["metadata"].get("namespace"), each["metadata"]["name"]) == (worst.namespace, worst.pod)), None
+    )
     if worst and pod and (step := writable.next_step(pod, worst.container, (pod.get("status") or {}).get("message", ""), logs)):
         worst = replace(worst, next_step=step)
     return report.report(client.host, [(str(t.key), v) for t, v in pending], worst, logs, expired)

@@ -9,6 +9,7 @@ import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
 TEMPORARY_VOLUME, TEMPORARY_SIZE, VOLUME_PREFIX = "tmp", "64Mi", "writable-"
@@ -34,8 +35,7 @@ _WHERE = "under metadata.slipway in score.yaml"
 
 def next_step(pod: Object, container: str, message: str, log: Sequence[str]) -> str:
     """Return the advice for a failed pod of a service, or "" if its message and its log tell of no such cause."""
-    labels = pod["metadata"].get("labels") or {}
-    if labels.get("app.kubernetes.io/managed-by") != "slipway" or labels.get("app.kubernetes.io/component") not in _OF_SERVICES:
+    if labels.of(pod).get(labels.MANAGED) != "slipway" or labels.of(pod).get(labels.COMPONENT) not in _OF_SERVICES:
         return ""
     folders = _folders(pod)
     present = {path: size for name, (path, size) in folders.items() if (name, size) != (TEMPORARY_VOLUME, TEMPORARY_SIZE)}

@@ -13,7 +13,9 @@ from dataclasses import asdict
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import POD, Cluster, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER, RESTRICTED_POD
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
 
@@ -77,11 +79,11 @@ def _twin(namespace: str) -> Object:
         "name": "probe",
         "image": "registry.invalid/probe:none",  # never pulled: a dry run ends at admission
         "resources": {"requests": {"cpu": "1m", "memory": "1Mi"}, "limits": {"cpu": "10m", "memory": "16Mi"}},
-        "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}, "readOnlyRootFilesystem": True},
+        "securityContext": RESTRICTED_CONTAINER,
     }
     spec = {
         "containers": [container],
         "automountServiceAccountToken": False,
-        "securityContext": {"runAsNonRoot": True, "runAsUser": 65532, "seccompProfile": {"type": "RuntimeDefault"}},
+        "securityContext": RESTRICTED_POD | {"runAsUser": 65532},
     }
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "slipway-verify", "namespace": namespace}, "spec": spec}
+    return POD.manifest("slipway-verify", namespace, spec=spec)

@@ -19,8 +19,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import CONFIG_MAP, NETWORK_POLICY, POD, Cluster, Object, Subject, is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, CONFIG_MAP, NETWORK_POLICY, POD, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
 

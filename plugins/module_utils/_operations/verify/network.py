@@ -21,18 +21,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NODE
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import (
-    CONFIG_MAP,
-    NAMESPACE,
-    NETWORK_POLICY,
-    POD,
-    SECRET,
-    Cluster,
-    Object,
-    Subject,
-    is_ready,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NAMESPACE, NETWORK_POLICY, NODE, POD, SECRET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.secret import uses

@@ -9,8 +9,9 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SERVICE
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import POD, Cluster, Subject, is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, SERVICE
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, UNKNOWN, Judgement
 

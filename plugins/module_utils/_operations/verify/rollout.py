@@ -10,9 +10,9 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Counts, Load
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Key
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, Key
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import verdict
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import DEPLOYMENT, Cluster, Subject, pods_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject, pods_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import Target, until_ready
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import UNKNOWN, Judgement

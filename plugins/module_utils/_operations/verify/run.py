@@ -17,9 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import connect as k8s
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import SERVICE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import (
@@ -123,7 +123,7 @@ class Result:
 
 def connect(kubeconfig: Path) -> Cluster:
     """Connect to the cluster, with the real clock."""
-    return Cluster(Client(k8s.connect(kubeconfig)), execute.connect(kubeconfig), time.monotonic, time.sleep)
+    return Cluster(Client.open(kubeconfig), execute.connect(kubeconfig), time.monotonic, time.sleep)
 
 
 def verify(
@@ -233,7 +233,7 @@ def _asked(name: str, request: Request) -> tuple[str, ...]:
 def _replay(name: str, request: Request) -> tuple[str, ...]:
     kubectl = shlex.join(["kubectl", "--kubeconfig", str(request.kubeconfig), "-n", request.namespace])
     inside = f"{kubectl} exec {shlex.quote(f'deploy/{request.service}')} --"
-    selector, python = shlex.quote(f"kubernetes.io/service-name={request.service}"), shlex.join(request.python)
+    selector, python = shlex.quote(f"{SERVICE_NAME}={request.service}"), shlex.join(request.python)
     trusting = shlex.join(["curl", *(["--cacert", str(request.ca_file)] if request.ca_file else [])])
     return {
         "readiness": (

@@ -18,7 +18,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import SECRET, Cluster, Object, Subject
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
 

@@ -48,17 +48,17 @@ def fingerprint_of(items: Mapping[str, Any]) -> Fingerprint:
 class Jobs:
     """The Jobs of an environment. Each runs in the namespace of its part, unless another is named."""
 
-    def __init__(self, site: BackupContext) -> None:
-        self.site = site
+    def __init__(self, context: BackupContext) -> None:
+        self.context = context
 
     @cached_property
     def client(self) -> Client:
-        return Client(connect(self.site.kubeconfig), clock=self.site.clock.monotonic, sleep=self.site.clock.sleep)
+        return Client(connect(self.context.kubeconfig), clock=self.context.clock.monotonic, sleep=self.context.clock.sleep)
 
     def scheduled(self, part: Part, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
         work = self._work_to_save(_scheduled_name(part), part, source, "", check_mode)
-        cron_job = manifests.cron_job(work, rpo or self.site.store.given.settings.objectives.files_rpo)
+        cron_job = manifests.cron_job(work, rpo or self.context.store.given.settings.objectives.files_rpo)
         return [*manifests.needed(work), cron_job], bool(work.access and work.access.changed)
 
     def save(self, part: Part, source: Source, name: str) -> Point:
@@ -94,7 +94,7 @@ class Jobs:
 
     def fetch(self, part: Part, source: Source, point: Point, label: str, namespace: str = "") -> Mapping[str, Any]:
         """Restore a point, and compare it with the hashes from its source. Return ``items``, the fingerprint, and ``damage``."""
-        granted = access.grant(self.site.store, namespace or part.namespace, repository(part), read_only=True)
+        granted = access.grant(self.context.store, namespace or part.namespace, repository(part), read_only=True)
         return self._run(self._work(_name(part, label), namespace or part.namespace, part, source, {"step": "restore", "point": point.id}, granted))
 
     def fingerprint(self, part: Part, source: Source, label: str, namespace: str = "") -> Fingerprint:
@@ -104,13 +104,13 @@ class Jobs:
     def holding(self, part: Part, source: Source, label: str) -> Iterator[Programs]:
         """Yield the way to run programs in a pod that has the data. The pod ends with the block, also after SIGKILL."""
         work = self._work(_name(part, label), part.namespace, part, source, {"step": "hold"})
-        kubectl = Kubectl.find(self.site.kubeconfig, part.namespace, self.site.progress)
+        kubectl = Kubectl.find(self.context.kubeconfig, part.namespace, self.context.progress)
         delete = shlex.join(kubectl.argv("delete", "job", work.name, "--ignore-not-found", "--cascade=foreground", "--timeout=60s"))
-        with afterwards(delete, lambda: self.site.progress(f"the Job {work.name} may still exist; delete it with: {delete}")):
+        with afterwards(delete, lambda: self.context.progress(f"the Job {work.name} may still exist; delete it with: {delete}")):
             job = self._start(work)
             self.until_none(lambda: [] if self.client.find(POD, part.namespace, f"job-name={work.name}") else [job])
             self.until_ready(pod := self.client.find(POD, part.namespace, f"job-name={work.name}")[0])
-            yield Programs.in_pod(kubectl, Pod(self.site.kubeconfig, part.namespace, pod["metadata"]["name"], CONTAINER))
+            yield Programs.in_pod(kubectl, Pod(self.context.kubeconfig, part.namespace, pod["metadata"]["name"], CONTAINER))
 
     def stop(self, part: Part, label: str, namespace: str = "") -> None:
         """Delete the Job for a copy, which a killed run may have left."""
@@ -124,25 +124,25 @@ class Jobs:
                 return
             what = "the {kind} {metadata[namespace]}/{metadata[name]}".format_map(found[0])
             if said != what:
-                self.site.progress(Passing(f"waiting for {(said := what)} to end"))
+                self.context.progress(Passing(f"waiting for {(said := what)} to end"))
         advice = "find out why with kubectl describe, and run the command again"
         raise Busy(f"{what} is still there after {seconds:.0f} s: {advice}")
 
     def until_ready(self, item: Object) -> None:
-        wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.site.progress)
+        wait.ready_within(self.client, manifests.SECONDS if item["kind"] == JOB.kind else _GONE_SECONDS, [item], "", self.context.progress)
 
     def _restic(self, part: Part) -> Restic:
-        return Restic(self.site.store, repository(part))
+        return Restic(self.context.store, repository(part))
 
     def _work_to_save(self, job: str, part: Part, source: Source, name: str, check_mode: bool = False) -> Work:
-        keep = self.site.store.given.settings.keep.total_seconds()
+        keep = self.context.store.given.settings.keep.total_seconds()
         task = {"step": "save", "name": name, "keep_seconds": keep, "may_be_empty": bool(part.declared.get("may_be_empty"))}
-        return self._work(job, part.namespace, part, source, task, access.grant(self.site.store, part.namespace, repository(part), check_mode=check_mode))
+        return self._work(job, part.namespace, part, source, task, access.grant(self.context.store, part.namespace, repository(part), check_mode=check_mode))
 
     def _work(self, name: str, namespace: str, part: Part, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
-        results = self.site.results
+        results = self.context.results
         if not (image := results.get("backup", {}).get("image")):
-            raise NotFound(f"{self.site.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run site.yml", early=True)
+            raise NotFound(f"{self.context.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run site.yml", early=True)
         file = Path(results.get("registry", {}).get("pull_secret_file") or "")
         return Work(name, namespace, part.name, source, task, image, file.read_bytes() if file.is_file() else b"", granted)
 
