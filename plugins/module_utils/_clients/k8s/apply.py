@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
     AUTOSCALER,
     BUILT_IN,
     DATA_KINDS,
+    DEFINITION,
     FOUNDATIONS,
     JOBS,
     NAMESPACE,
@@ -87,22 +88,7 @@ def apply(client: Client, request: Request, progress: Progress, planned: Plan | 
     group = group_of(request)
     if not request.check:
         _open(client, group, planned, request)
-    outcomes: list[Outcome] = []
-    awaited: set[Key] = set()
-    for number in range(WORKLOADS + 1):
-        part = [item for item in planned.items if _wave(item) == number]
-        if number == WORKLOADS and not request.check:
-            _confirm(request)
-            _pass_replicas(client, planned, request)
-        done = client.map(lambda item: _try(client, item, planned, request), part)
-        outcomes += done
-        awaited |= _awaited(request, done)
-        if request.check:
-            continue
-        if number == FOUNDATIONS and any(o.key.kind == "CustomResourceDefinition" and o.action != "unchanged" for o in done):
-            client.forget_kinds()
-        if number == FOUNDATIONS or (number == JOBS and request.wait):
-            until_ready(client, _targets(part, done, awaited), group.selector, progress)
+    outcomes, awaited = _apply_waves(client, planned, request, progress)
     seen = _targets(planned.items, outcomes, awaited)
     if request.wait and not request.check:
         seen = until_ready(client, seen, group.selector, progress)
@@ -137,6 +123,27 @@ def ensure_namespace(client: Client, request: Request) -> bool:
     own = (m for m in request.manifests if m["kind"] == "Namespace" and m["metadata"]["name"] == request.namespace)
     client.apply(NAMESPACE, next(own, NAMESPACE.manifest(request.namespace)))
     return True
+
+
+def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress) -> tuple[list[Outcome], set[Key]]:
+    """Apply one wave after the other. Return the outcomes, and the objects that decide whether the apply succeeds."""
+    outcomes: list[Outcome] = []
+    awaited: set[Key] = set()
+    for number in range(WORKLOADS + 1):
+        part = [item for item in planned.items if _wave(item) == number]
+        if number == WORKLOADS and not request.check:
+            _confirm(request)
+            _pass_replicas(client, planned, request)
+        done = client.map(lambda item: _try(client, item, planned, request), part)
+        outcomes += done
+        awaited |= _awaited(request, done)
+        if request.check:
+            continue
+        if number == FOUNDATIONS and any(o.key.kind == DEFINITION.kind and o.action != "unchanged" for o in done):
+            client.forget_kinds()
+        if number == FOUNDATIONS or (number == JOBS and request.wait):
+            until_ready(client, _targets(part, done, awaited), group_of(request).selector, say)
+    return outcomes, awaited
 
 
 def _wave(item: Item) -> int:

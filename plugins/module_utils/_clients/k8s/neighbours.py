@@ -28,6 +28,17 @@ def look(client: Client, request: Request, planned: Plan, awaited: Container[Key
     reasons = {str(key): verdict.reason for key, live in seen.items() if (verdict := ready.verdict(live)).state != "ready"}
     if not reasons or change.parts or request.check:
         return [], [_warning(name, reason) for name, reason in reasons.items()]
+    return _wait(client, request, others, reasons, progress)
+
+
+def _wait(
+    client: Client,
+    request: Request,
+    others: list[Target],
+    reasons: dict[str, str],
+    progress: Progress,
+) -> tuple[list[Target], list[str]]:
+    """Wait for the neighbours, without using up the time of the apply. ``reasons``: why each is not ready so far."""
     deadline, client.until = client.until, client.clock() + min(PATIENCE_SECONDS, request.timeout)
     try:
         return until_ready(client, others, group_of(request).selector, progress), []

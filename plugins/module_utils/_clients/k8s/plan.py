@@ -68,8 +68,7 @@ def plan(client: Client, request: Request) -> Plan:
     group = group_of(request)
     items = _items(client, request, group)
     namespaces = frozenset(i.key.namespace for i in items if i.key.namespace) | {request.namespace}
-    found = client.map(lambda name: client.get(NAMESPACE, None, name), sorted(namespaces))
-    absent = frozenset(name for name, live in zip(sorted(namespaces), found, strict=True) if live is None)
+    absent = _absent(client, sorted(namespaces))
     recorded = None if request.namespace in absent else group.read(client)
     kinds = {i.kind for i in items if i.kind}
     members = group.members(client, recorded, kinds) if recorded else {}
@@ -90,6 +89,11 @@ def obsolete(planned: Plan) -> dict[Key, Object]:
 def group_of(request: Request) -> ApplySet:
     """Return the set of a request."""
     return ApplySet(request.name, request.namespace)
+
+
+def _absent(client: Client, namespaces: list[str]) -> frozenset[str]:
+    found = client.map(lambda name: client.get(NAMESPACE, None, name), namespaces)
+    return frozenset(name for name, live in zip(namespaces, found, strict=True) if live is None)
 
 
 def _items(client: Client, request: Request, group: ApplySet) -> list[Item]:

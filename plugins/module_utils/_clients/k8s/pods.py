@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.caus
     UNREAD_CONFIGURATION,
     UNREAD_PULL_SECRET,
     WAITING_CAUSES,
+    Cause,
     Finding,
     first_match,
 )
@@ -106,13 +107,9 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     reason, message = waiting.get("reason", ""), waiting.get("message", "")
     events = [e for e in snapshot.events_of(pod) if (e.get("involvedObject") or {}).get("fieldPath", "").endswith("{" + name + "}")]
     if reason in ("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"):
-        pull = next((e.get("message", "") for e in reversed(events) if e.get("message", "").startswith(_FAILED_PULL)), message)
-        cause = first_match(IMAGE_CAUSES, f"{reason} {pull} {message}")
-        assert cause is not None  # the last row matches everything
-        if cause.reason == "ImageUnauthorized" and _secret_unread(snapshot.events_of(pod), events):
-            cause = UNREAD_PULL_SECRET
+        cause, event = _pull_failure(reason, message, snapshot.events_of(pod), events)
         text = f"{label}image {spec.get('image') or status.get('image', '')} cannot be pulled: {cause.message}"
-        return [_of(pod, cause.reason, text, cause.next_step, cause.grace, container=name, event=_REPEATED.sub("", pull or message))]
+        return [_of(pod, cause.reason, text, cause.next_step, cause.grace, container=name, event=event)]
     if reason in WAITING_CAUSES:
         cause = first_match([UNREAD_CONFIGURATION], message) or WAITING_CAUSES[reason]
         return [_of(pod, cause.reason, f"{label}{cause.text(message)}", cause.next_step, cause.grace, container=name, event=latest(events, "Failed"))]
@@ -124,6 +121,17 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     if with_node or status.get("ready"):  # it has not failed since, so only the timeout decides
         return [replace(each, grace=None) for each in found]
     return found
+
+
+def _pull_failure(reason: str, message: str, of_pod: Sequence[Object], events: Sequence[Object]) -> tuple[Cause, str]:
+    """Return why a container waits for its image, and the text of the last failed pull."""
+    said = (each.get("message", "") for each in reversed(events))
+    pull = next((text for text in said if text.startswith(_FAILED_PULL)), message)
+    cause = first_match(IMAGE_CAUSES, f"{reason} {pull} {message}")
+    assert cause is not None  # the last row matches everything
+    if cause.reason == "ImageUnauthorized" and _secret_unread(of_pod, events):
+        cause = UNREAD_PULL_SECRET
+    return cause, _REPEATED.sub("", pull or message)
 
 
 def _secret_unread(of_pod: Sequence[Object], of_container: Sequence[Object]) -> bool:
@@ -138,33 +146,50 @@ def _last_end(status: Object) -> Object:
 
 def _exits(pod: Object, status: Object, label: str, events: Sequence[Object], backing_off: bool) -> Iterator[Finding]:
     last = _last_end(status)
-    restarts = status.get("restartCount", 0)
     again = pod["spec"].get("restartPolicy", "Always") != "Never"
     killed = next((e for e in reversed(events) if e.get("reason") == "Killing" and "failed" in e.get("message", "")), None)
     if not last or (last.get("exitCode") == 0 and not (again and (backing_off or killed))):
         return
     running = "running" in (status.get("state") or {})
-    count = restarts + (0 if running else 1)
-    common = {"container": status["name"], "previous": running, "event": show(killed) if killed else latest(events, "BackOff")}
+    count = status.get("restartCount", 0) + (0 if running else 1)
     grace = 0.0 if count >= 3 or (not again and not status.get("ready")) else 6.0 if backing_off or count == 2 else None
+    cause = _exit_cause(pod, status, events, killed, count, grace)
+    event = show(killed) if killed else latest(events, "BackOff")
+    common = {"container": status["name"], "previous": running, "event": event}
+    yield _of(pod, cause.reason, label + cause.message, cause.next_step, cause.grace, **common)
+
+
+def _exit_cause(
+    pod: Object,
+    status: Object,
+    events: Sequence[Object],
+    killed: Object | None,
+    count: int,
+    grace: float | None,
+) -> Cause:
+    """Tell why a container has ended ``count`` times. ``killed``: the event of a probe that has ended it."""
+    last = _last_end(status)
     if last.get("reason") == "OOMKilled" or (last.get("exitCode") == _KILLED and not killed):
         # A busy node may miss the kernel's notice and report only the SIGKILL, which has no other sender here.
         sure = "because" if last.get("reason") == "OOMKilled" else "with SIGKILL, most likely because"
-        text = f"{label}was killed {times(count)}, {sure} it used more memory than its limit{_memory_limit(pod, status['name'])}"
-        yield _of(pod, "OOMKilled", text, "raise resources.limits.memory, or reduce its memory use", grace, **common)
-    elif killed:
-        probe = "startup" if "startup" in killed["message"] else "liveness"
-        text = f"{label}was restarted {times(restarts)} because its {probe} probe failed: {_unhealthy(events) or 'no detail'}"
+        limit = _memory_limit(pod, status["name"])
+        text = f"was killed {times(count)}, {sure} it used more memory than its limit{limit}"
+        return Cause((), "OOMKilled", text, "raise resources.limits.memory, or reduce its memory use", grace)
+    if killed:
+        probe, restarts = "startup" if "startup" in killed["message"] else "liveness", status.get("restartCount", 0)
+        text = f"was restarted {times(restarts)} because its {probe} probe failed: {_unhealthy(events) or 'no detail'}"
         step = f"find out why the probe fails; if it only needs more time, raise the {probe} probe's failureThreshold"
-        yield _of(pod, f"{probe.capitalize()}ProbeFailed", text, step, 0.0 if probe == "startup" or count >= 2 else 6.0, **common)
-    elif last.get("reason") in ("StartError", "ContainerCannotRun"):
+        grace = 0.0 if probe == "startup" or count >= 2 else 6.0
+        return Cause((), f"{probe.capitalize()}ProbeFailed", text, step, grace)
+    if last.get("reason") in ("StartError", "ContainerCannotRun"):
         cause = WAITING_CAUSES["RunContainerError"]
-        yield _of(pod, "ContainerCannotRun", f"{label}{cause.text(last.get('message', ''))}", cause.next_step, 2.0, **common)
-    else:
-        how = f"signal {last['signal']}" if last.get("signal") else f"exit code {last.get('exitCode')}"
-        text = f"{label}ended {times(count)}, last with {how}" + (f": {last['message'].strip()}" if last.get("message") else "")
-        step = "read the log lines; to reproduce the failure, run the image alone with the same configuration"
-        yield _of(pod, "CrashLoop" if again else "ContainerFailed", text, step, grace if again else None, **common)
+        return replace(cause, message=cause.text(last.get("message", "")))
+    how = f"signal {last['signal']}" if last.get("signal") else f"exit code {last.get('exitCode')}"
+    text = f"ended {times(count)}, last with {how}" + (f": {last['message'].strip()}" if last.get("message") else "")
+    step = "read the log lines; to reproduce the failure, run the image alone with the same configuration"
+    if pod["spec"].get("restartPolicy") == "Never":
+        return Cause((), "ContainerFailed", text, step, None)
+    return Cause((), "CrashLoop", text, step, grace)
 
 
 def _probes(pod: Object, status: Object, spec: Object, events: Sequence[Object]) -> Iterator[Finding]:

@@ -96,29 +96,33 @@ def look(client: Client, request: Request) -> RemovalPlan:
     with_sets = {parent.namespace for parent in sets} & there - set(SYSTEM)
     ours = [name for name in request.namespaces if name in there and name not in SYSTEM]
     ours += sorted(with_sets - set(ours)) if request.everything else []
-    scope = None if request.everything else set(ours)
-    exposed = [each for kind in (GATEWAY, INGRESS, SERVICE) for each in client.find(kind, optional=True) if _has_load_balancer(each) and _within(each, scope)]
+    exposed = _exposed(client, None if request.everything else set(ours))
     # Include the volumes of namespaces that an earlier run deleted.
-    claimed = {*ours, *request.namespaces}
-    volumes = [each for each in client.find(VOLUME) if (each["spec"].get("claimRef") or {}).get("namespace") in claimed]
-    deleted = [each for each in volumes if each["spec"].get("persistentVolumeReclaimPolicy") == "Delete"]
+    deleted, retained = _volumes(client, {*ours, *request.namespaces})
     return RemovalPlan(
-        exposed=tuple(_member(each) for each in exposed),
+        exposed=tuple(map(_member, exposed)),
         namespaces=tuple(ours),
-        volumes=tuple(_member(each) for each in deleted),
+        volumes=tuple(map(_member, deleted)),
         wide=tuple(cluster_wide(client, [parent for parent in sets if parent.namespace in ours], DATA_KINDS)),
         addresses=tuple(dict.fromkeys(address for each in exposed for address in _addresses(each))),
         others=tuple(sorted({parent.namespace for parent in sets if parent.name not in request.of_cluster} & with_sets - set(ours))),
-        retained=tuple(f"{name_of(each)}, because its reclaim policy is not Delete" for each in volumes if each not in deleted),
+        retained=tuple(f"{name_of(each)}, because its reclaim policy is not Delete" for each in retained),
     )
 
 
-def _has_load_balancer(live: Object) -> bool:
-    return bool(live["kind"] != "Service" or live["spec"].get("type") == "LoadBalancer")
+def _exposed(client: Client, namespaces: set[str] | None) -> list[Object]:
+    """Return the objects with a load balancer in these namespaces; with None, in all."""
+    found = [each for kind in (GATEWAY, INGRESS, SERVICE) for each in client.find(kind, optional=True)]
+    balanced = [each for each in found if each["kind"] != "Service" or each["spec"].get("type") == "LoadBalancer"]
+    return [each for each in balanced if namespaces is None or each["metadata"]["namespace"] in namespaces]
 
 
-def _within(live: Object, scope: set[str] | None) -> bool:
-    return scope is None or live["metadata"]["namespace"] in scope
+def _volumes(client: Client, namespaces: set[str]) -> tuple[list[Object], list[Object]]:
+    """Return the volumes of claims in these namespaces: those that go with their claim, and those that stay."""
+    every = client.find(VOLUME)
+    found = [each for each in every if (each["spec"].get("claimRef") or {}).get("namespace") in namespaces]
+    deleted = [each for each in found if each["spec"].get("persistentVolumeReclaimPolicy") == "Delete"]
+    return deleted, [each for each in found if each not in deleted]
 
 
 def _member(live: Object) -> Member:

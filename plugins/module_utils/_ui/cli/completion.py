@@ -73,8 +73,11 @@ def _all(before: list[str], begun: str, environments: Collection[str], services:
         return _SCRIPTS if before == ["completion"] else ()
     if len(before) == 1:
         return ["--help"] if begun.startswith("-") else VERBS
-    if (verb := VERBS.get(before[1])) is None:
-        return ()
+    return _after_verb(before, begun, environments, services) if before[1] in VERBS else ()
+
+
+def _after_verb(before: list[str], begun: str, environments: Collection[str], services: Services) -> Iterable[str]:
+    verb = VERBS[before[1]]
     words, option = _read(verb, before[2:])
     if option:
         named = {"ENVIRONMENT": [before[0]] if option is verb.options.get("confirm") else environments}

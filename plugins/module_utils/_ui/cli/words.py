@@ -94,13 +94,7 @@ def _arguments(line: Line, left: list[str]) -> Line:
             return Line(help=_verb_help(line.verb, line.environment))
         if flag in flags:
             left.pop(0)
-            name, option = flags[flag], verb.options[flags[flag]]
-            value = _value(flag, option, value if equals else None, left)
-            if name in ("signer", "service") and line.options.get(name, value) != value:  # of other options, the last one counts
-                raise InvalidInput(f"{line.verb} got --{name} twice: run the command once for each")
-            if option.is_list and left and not left[0].startswith("-") and "/" not in left[0]:  # an image may follow
-                raise InvalidInput(f"{flag} takes one word: join its items with commas, as in {flag} a,b")
-            line.options[name] = f"{line.options[name]},{value}" if option.is_list and name in line.options else value
+            _take_option(line, flag, flags[flag], value if equals else None, left)
         elif flag.startswith("-") and not verb.foreign:
             near = _meant(verb, flag, "".join(left[1:2]))
             raise InvalidInput(
@@ -114,6 +108,17 @@ def _arguments(line: Line, left: list[str]) -> Line:
     if line.rest and not verb.rest:  # without the word: it could be a secret
         raise InvalidInput(f"{line.verb} got too many words; write {_usage(line.verb, line.environment)}")
     return line
+
+
+def _take_option(line: Line, flag: str, name: str, given: str | None, left: list[str]) -> None:
+    """Add an option to the line. ``given``: the text after its `=`; without it, the value is taken from ``left``."""
+    option = VERBS[line.verb].options[name]
+    value = _value(flag, option, given, left)
+    if name in ("signer", "service") and line.options.get(name, value) != value:  # of others, the last one counts
+        raise InvalidInput(f"{line.verb} got --{name} twice: run the command once for each")
+    if option.is_list and left and not left[0].startswith("-") and "/" not in left[0]:  # an image may follow
+        raise InvalidInput(f"{flag} takes one word: join its items with commas, as in {flag} a,b")
+    line.options[name] = f"{line.options[name]},{value}" if option.is_list and name in line.options else value
 
 
 def _meant(verb: Verb, flag: str, following: str) -> str | None:
