@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.caus
 )
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot, latest, name_of, namespace_of, show, times
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, container_statuses
 
 _KILLED = 128 + 9
 _NO_NODE = 8.0
@@ -33,6 +33,13 @@ _NO_NEW_NODE = 60.0
 A release that gives up too early goes back to the previous one although nothing is wrong."""
 _AFTER_RESTART = 90.0
 """Seconds for a container that fails after a restart of its node. Whatever it needs is starting, too, and its count of restarts includes the node's."""
+_STUCK = {
+    "CreateContainerConfigError",
+    "CreateContainerError",
+    "CrashLoopBackOff",
+    "ImagePullBackOff",
+    "InvalidImageName",
+}
 _FAILED_PULL = "Failed to pull image"
 # containerd repeats the name of the image three times
 _REPEATED = re.compile(r"(?<=: )(?:failed to (?:pull and unpack image|resolve reference) \"[^\"]+\": )+")
@@ -61,6 +68,16 @@ def unschedulable(pod: Object) -> bool:
     """Return whether the scheduler found no node for the pod."""
     scheduled = condition(pod, "PodScheduled")
     return scheduled.get("status") == "False" and scheduled.get("reason") == "Unschedulable"
+
+
+def stuck(pod: Object) -> str:
+    """Return why a pod that runs once will not start, or "". Unlike findings, this needs no events and no grace."""
+    for each in container_statuses(pod):
+        state = each["state"].get("waiting") or each["state"].get("terminated") or {}
+        if state.get("reason") in _STUCK or state.get("exitCode"):
+            return f"{each['name']}: {state.get('reason')} {state.get('message', '')}".strip()
+    status = pod["status"]
+    return (status.get("message") or "it ended") if status.get("phase") in ("Failed", "Succeeded") else ""
 
 
 def ended_with_its_node(end: Mapping[str, Any]) -> bool:

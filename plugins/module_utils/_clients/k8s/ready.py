@@ -64,6 +64,12 @@ def is_ready(live: Mapping[str, Any]) -> bool:
     return is_true(live, "Ready")
 
 
+def container_statuses(pod: Mapping[str, Any]) -> list[Object]:
+    """Return the statuses of a pod's containers, with those of init containers first."""
+    status = pod.get("status") or {}
+    return [*(status.get("initContainerStatuses") or ()), *(status.get("containerStatuses") or ())]
+
+
 def has_ended(job: Mapping[str, Any]) -> bool:
     return is_true(job, "Complete") or is_true(job, "Failed")
 

@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, container_statuses, is_ready
 
 NEW_NODE = "waiting for a new node"
 _WORDS = {
@@ -63,7 +63,7 @@ def pod_states(live: Object, snapshot: PodSnapshot) -> Iterator[tuple[str, str]]
 
 def _word(pod: Object, snapshot: PodSnapshot) -> str:
     status = pod.get("status") or {}
-    for container in [*(status.get("initContainerStatuses") or []), *(status.get("containerStatuses") or [])]:
+    for container in container_statuses(pod):
         reason = (container.get("state", {}).get("waiting") or {}).get("reason", "")
         if reason and reason not in ("ContainerCreating", "PodInitializing"):
             return str(reason)

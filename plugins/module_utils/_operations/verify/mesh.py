@@ -19,9 +19,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, CONFIG_MAP, NETWORK_POLICY, POD, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
+    BY_NAME,
+    CONFIG_MAP,
+    NETWORK_POLICY,
+    POD,
+    Object,
+    kind_of,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
 
@@ -34,7 +42,7 @@ ASKED = (
 POLICY_SECONDS = 30.0
 """Time for a policy to reach the nodes."""
 _MARK = "slipway.platform/verifies-mesh"
-_ACCOUNT = BUILT_IN["", "v1", "ServiceAccount"]
+_ACCOUNT = BY_NAME["ServiceAccount"]
 
 
 @dataclass(frozen=True)
@@ -114,10 +122,7 @@ def _probes(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterat
     namespace, name, mark = subject.namespace, f"slipway-verify-{secrets.token_hex(4)}", {_MARK: subject.service}
     theirs, ours = subject.deployment["spec"]["selector"], {"matchLabels": mark}
     pods = {f"{name}-inside": mesh.AMBIENT, f"{name}-outside": "none"}
-
-    def create(kind: Kind, own: str, body: Object, labels: Object | None = None) -> None:
-        metadata = {"name": own, "namespace": namespace, "labels": mark | (labels or {})}
-        cluster.client.create(kind, {"apiVersion": kind.api_version, "kind": kind.kind, "metadata": metadata, **body})
+    shared = TemporaryPod(name, namespace, mark)
 
     def remove() -> None:
         for kind in (mesh.AUTHORIZATION, NETWORK_POLICY, POD, _ACCOUNT):
@@ -126,16 +131,19 @@ def _probes(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterat
 
     remove()  # a killed check may have left some
     try:
-        create(_ACCOUNT, name, {})
-        create(NETWORK_POLICY, f"{name}-from", {"spec": {"podSelector": ours, "policyTypes": ["Egress"], "egress": [{"to": [{"podSelector": theirs}]}]}})
-        create(NETWORK_POLICY, f"{name}-to", {"spec": {"podSelector": theirs, "policyTypes": ["Ingress"], "ingress": [{"from": [{"podSelector": ours}]}]}})
-        for each, side in pods.items():
-            create(POD, each, {"spec": network.idle_pod(subject, python) | {"serviceAccountName": name}}, {mesh.LABEL: side})
-        if cluster.wait(lambda: all(is_ready(cluster.need(POD, namespace, each)) for each in pods), network.POD_SECONDS, 0.5) is None:
+        for each in (
+            shared.manifest(_ACCOUNT),
+            shared.policy(ours, "-from", egress=[{"to": [{"podSelector": theirs}]}]),
+            shared.policy(theirs, "-to", ingress=[{"from": [{"podSelector": ours}]}]),
+        ):
+            cluster.client.create(kind_of(each), each)
+        probes = [TemporaryPod(own, namespace, mark | {mesh.LABEL: side}) for own, side in pods.items()]
+        if not network.start_idle(cluster, subject, python, probes, account=name):
             raise NotReady(f"the pods {' and '.join(pods)} in {namespace}, which call the service, were not ready within {network.POD_SECONDS:.0f} s")
         address = cluster.need(POD, namespace, f"{name}-outside")["status"]["podIP"]
         sources = [{"source": {"serviceAccounts": [f"{namespace}/{name}"]}}, {"source": {"ipBlocks": [address]}}]
-        create(mesh.AUTHORIZATION, name, {"spec": {"action": "ALLOW", "selector": theirs, "rules": [{"from": sources}]}})
+        allow = {"action": "ALLOW", "selector": theirs, "rules": [{"from": sources}]}
+        cluster.client.create(mesh.AUTHORIZATION, shared.manifest(mesh.AUTHORIZATION, spec=allow))
         yield name, Target(namespace, f"{name}-inside", network.IDLE), Target(namespace, f"{name}-outside", network.IDLE)
     finally:
         remove()

@@ -21,9 +21,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NAMESPACE, NETWORK_POLICY, NODE, POD, SECRET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NAMESPACE, NETWORK_POLICY, NODE, POD, SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.secret import uses
@@ -31,6 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
 CLAIM = "the pod reaches what it needs, and nothing else"
 CONNECT_SECONDS = 5.0
 POD_SECONDS = 60.0
+_IDLE_SECONDS = 300
 DENY_SECONDS = 10.0
 # A resource of another type, or that the inventory provides, may speak any protocol, so a connection is enough. These get a message that they answer:
 # an SSLRequest (PostgreSQL protocol §55.2.10) with S or N, PING with PONG or NOAUTH.
@@ -69,7 +71,8 @@ def check(cluster: Cluster, subject: Subject, needed: Sequence[Peer], python: Se
         control = connect(cluster, free, [outside.peer], python)
         denied = control
         if _answered(control, outside):
-            cluster.client.create(NETWORK_POLICY, _deny_all(free.namespace))
+            deny_all = TemporaryPod("deny-all", free.namespace).policy({}, ingress=[], egress=[])
+            cluster.client.create(NETWORK_POLICY, deny_all)
             # A policy needs a moment to reach the node. If the cluster does not enforce policies, this waits until the deadline.
             cluster.wait(lambda: not _answered(connect(cluster, free, [outside.peer], python, 1.0), outside), DENY_SECONDS, 0.5)
             denied = connect(cluster, free, [outside.peer], python, 2.0)
@@ -160,21 +163,27 @@ def connect(
 def _free_pod(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterator[Target]:
     """Create a pod with the service's image in a new namespace without policies. Remove both afterwards."""
     namespace = f"slipway-verify-{secrets.token_hex(4)}"
-    cluster.client.create(NAMESPACE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
+    cluster.client.create(NAMESPACE, NAMESPACE.manifest(namespace))
     try:
         for entry in subject.deployment["spec"]["template"]["spec"].get("imagePullSecrets", []):
             secret = cluster.need(SECRET, subject.namespace, entry["name"])
-            cluster.client.create(SECRET, {key: secret[key] for key in ("type", "data")} | _meta("v1", "Secret", namespace, entry["name"]))
-        cluster.client.create(POD, _meta("v1", "Pod", namespace, "free") | {"spec": idle_pod(subject, python)})
-        if cluster.wait(lambda: is_ready(cluster.need(POD, namespace, "free")), POD_SECONDS, 0.3) is None:
+            copied = SECRET.manifest(entry["name"], namespace, type=secret["type"], data=secret["data"])
+            cluster.client.create(SECRET, copied)
+        if not start_idle(cluster, subject, python, [TemporaryPod("free", namespace)]):
             raise NotReady(f"the pod {namespace}/free, which checks the outside address, was not ready within {POD_SECONDS:.0f} s")
         yield Target(namespace, "free", IDLE)
     finally:
         cluster.client.delete(NAMESPACE, None, namespace)
 
 
-def idle_pod(subject: Subject, python: Sequence[str]) -> Object:
-    """Return the specification of a pod with the service's image that only waits."""
+def start_idle(
+    cluster: Cluster,
+    subject: Subject,
+    python: Sequence[str],
+    pods: Sequence[TemporaryPod],
+    account: str = "",
+) -> bool:
+    """Start pods with the service's image that only wait. Return whether all of them became ready in time."""
     template = subject.deployment["spec"]["template"]["spec"]
     container = {
         "name": IDLE,
@@ -183,21 +192,16 @@ def idle_pod(subject: Subject, python: Sequence[str]) -> Object:
         "securityContext": subject.container.get("securityContext", {}),
         "resources": {"requests": {"cpu": "10m", "memory": "32Mi"}, "limits": {"memory": "64Mi"}},
     }
-    return {
+    spec = {
         "containers": [container],
         "imagePullSecrets": template.get("imagePullSecrets", []),
         "securityContext": template.get("securityContext", {}),
-        "automountServiceAccountToken": False,
-        "enableServiceLinks": False,
-        "restartPolicy": "Never",
-        "terminationGracePeriodSeconds": 1,
-        "activeDeadlineSeconds": 300,  # ends the pod if this program is killed
+        **({"serviceAccountName": account} if account else {}),
     }
+    for each in pods:
+        cluster.client.create(POD, each.pod(_IDLE_SECONDS, spec))
 
+    def ready() -> bool:
+        return all(is_ready(cluster.need(POD, each.namespace, each.name)) for each in pods)
 
-def _deny_all(namespace: str) -> Object:
-    return _meta("networking.k8s.io/v1", "NetworkPolicy", namespace, "deny-all") | {"spec": {"podSelector": {}, "policyTypes": ["Ingress", "Egress"]}}
-
-
-def _meta(api_version: str, kind: str, namespace: str, name: str) -> Object:
-    return {"apiVersion": api_version, "kind": kind, "metadata": {"name": name, "namespace": namespace}}
+    return cluster.wait(ready, POD_SECONDS, 0.3) is not None

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, answer
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 
 LINES = 100
 _PAUSE = 2.0
@@ -84,8 +85,8 @@ def sortable(time: str) -> str:
 def sources(pods: Iterable[Object]) -> Iterator[Source]:
     """Yield the containers whose logs the nodes have."""
     for found in pods:
-        name, status = found["metadata"]["name"], found.get("status") or {}
-        for each in (*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())):
+        name = found["metadata"]["name"]
+        for each in container_statuses(found):
             main, state, last = each["name"] == found["spec"]["containers"][0]["name"], each["state"], each.get("lastState", {}).get("terminated", {})
             if last.get("containerID"):
                 yield Source(last["containerID"], name, each["name"], main, False, True)

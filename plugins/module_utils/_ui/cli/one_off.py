@@ -18,11 +18,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, answer
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import stuck, unschedulable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import pod
 
 SECONDS = 12 * 3600
 _START_SECONDS = 300
-_STUCK = ("CreateContainerConfigError", "CreateContainerError", "CrashLoopBackOff", "ImagePullBackOff", "InvalidImageName")
+_DELETED = {"status": {"phase": "Failed", "message": "it was deleted"}}
 
 
 @dataclass(frozen=True)
@@ -86,21 +88,12 @@ def _wait(kubectl: Kubectl, name: str, progress: Progress) -> None:
     with closing(answer(kubectl.start(watch))) as events:
         for line in events:
             event = read_json(line, f"the state of {name}")
-            status: Object = event["object"].get("status") if event["type"] in ("ADDED", "MODIFIED") else {"phase": "Failed", "message": "it was deleted"}
-            if any("running" in each["state"] for each in status.get("containerStatuses") or ()):
+            live: Object = event["object"] if event["type"] in ("ADDED", "MODIFIED") else _DELETED
+            if any("running" in each["state"] for each in live["status"].get("containerStatuses") or ()):
                 return
-            if why := _stuck(status):
+            if why := stuck(live):
                 raise NotReady(f"the pod {name} did not start, so the command did not run: {why}")
-            for each in status.get("conditions") or ():
-                if each.get("reason") == "Unschedulable":
-                    progress(f"waiting for a node: {each.get('message')}")
+            if unschedulable(live):
+                progress(f"waiting for a node: {condition(live, 'PodScheduled').get('message')}")
     said = [each["message"] for each in kubectl.get("events", fieldSelector=f"involvedObject.name={name}")["items"] if each["type"] != "Normal"]
     raise NotReady(f"the pod {name} did not start within {_START_SECONDS} s, so the command did not run: {said[-1] if said else 'the cluster gave no reason'}")
-
-
-def _stuck(status: Object) -> str:
-    for each in (*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())):
-        state = each["state"].get("waiting") or each["state"].get("terminated") or {}
-        if state.get("reason") in _STUCK or state.get("exitCode"):
-            return f"{each['name']}: {state.get('reason')} {state.get('message', '')}".strip()
-    return (status.get("message") or "it ended") if status.get("phase") in ("Failed", "Succeeded") else ""

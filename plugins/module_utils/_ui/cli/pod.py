@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod, owned
 
 TOOLS = "/.slipway"
 SHELL = (f"{TOOLS}/bin/sh", "-c", 'exec "$(command -v bash || command -v sh)"')
@@ -57,7 +58,7 @@ def pod(name: str, template: Object, tools: str, seconds: int) -> Object:
     }
     if any("persistentVolumeClaim" in volume for volume in spec["volumes"]):
         # A disk is attached to one node.
-        beside = {"labelSelector": {"matchLabels": labels.of(template)}, "topologyKey": "kubernetes.io/hostname"}
+        beside = {"labelSelector": {"matchLabels": labels.of(template)}, "topologyKey": labels.HOSTNAME}
         spec["affinity"] = spec.get("affinity", {}) | {
             "podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "podAffinityTerm": beside}]}
         }
@@ -77,15 +78,14 @@ def policies(created: Object, template: Object, existing: Sequence[Object]) -> l
     own = {"matchLabels": {_OWN: name}}
     limiting = [each["spec"] for each in existing if "Egress" in each["spec"]["policyTypes"] and selects(each["spec"]["podSelector"], theirs)]
     egress = [rule for spec in limiting for rule in spec.get("egress") or ()]
-    specs = [{"podSelector": own, "policyTypes": ["Ingress", *(["Egress"] if limiting else [])], "egress": egress}, *_callees(own, theirs, existing)]
-    owner = {"apiVersion": "v1", "kind": "Pod", "name": name, "uid": created["metadata"]["uid"]}
-    return [
-        {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": f"{name}-{number}", "ownerReferences": [owner]}, "spec": spec}
-        for number, spec in enumerate(specs)
-    ]
+    temporary = TemporaryPod(name)
+    found = [temporary.policy(own, "-0", ingress=[], egress=egress if limiting else None)]
+    for number, (callee, rules) in enumerate(_callees(own, theirs, existing), 1):
+        found.append(temporary.policy(callee, f"-{number}", ingress=rules))
+    return [owned(each, created) for each in found]
 
 
-def _callees(own: Object, theirs: dict[str, str], existing: Sequence[Object]) -> Iterator[Object]:
+def _callees(own: Object, theirs: dict[str, str], existing: Sequence[Object]) -> Iterator[tuple[Object, list[Object]]]:
     """Open the ports of other services that are open to the template's pods. Servers in other namespaces admit all pods of a service."""
     for policy in existing:
         rules = [
@@ -94,4 +94,4 @@ def _callees(own: Object, theirs: dict[str, str], existing: Sequence[Object]) ->
             if any(set(peer) == {"podSelector"} and selects(peer["podSelector"], theirs) for peer in rule.get("from") or ())
         ]
         if rules:
-            yield {"podSelector": policy["spec"]["podSelector"], "policyTypes": ["Ingress"], "ingress": rules}
+            yield policy["spec"]["podSelector"], rules

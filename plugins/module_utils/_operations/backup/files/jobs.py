@@ -17,22 +17,22 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.command imp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, Conflict, NotFound, NotReady, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import ready, wait
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB as CRON_JOB
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import JOB, POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import owned
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Pod
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import manifests
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import CONTAINER, RUN, Source, Work, short
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import CONTAINER, Source, Work, short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.pod import points, steps
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Fingerprint, Item, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.restic import Restic
 
-JOB, CRON_JOB = (BUILT_IN["batch", "v1", kind] for kind in ("Job", "CronJob"))
 _GONE_SECONDS = 600
 
 
@@ -53,7 +53,8 @@ class Jobs:
 
     @cached_property
     def client(self) -> Client:
-        return Client(connect(self.context.kubeconfig), clock=self.context.clock.monotonic, sleep=self.context.clock.sleep)
+        clock = self.context.clock
+        return Client.open(self.context.kubeconfig, clock=clock.monotonic, sleep=clock.sleep)
 
     def scheduled(self, part: Part, source: Source, check_mode: bool = False, rpo: timedelta | None = None) -> tuple[list[Object], bool]:
         """Open the repository to the part's namespace. Return the CronJob with all that it needs, and whether the access changed."""
@@ -148,12 +149,12 @@ class Jobs:
 
     def _start(self, work: Work, cron_job: Object | None = None) -> Object:
         self._remove(work.namespace, work.name)
-        created = self.client.create(JOB, _owned(manifests.job(work), cron_job))
+        job = manifests.job(work)
+        created = self.client.create(JOB, owned(job, cron_job, controller=True) if cron_job else job)
         for each in manifests.needed(work):
-            kind = self.client.kind(each["apiVersion"], each["kind"])
-            assert kind
-            self.client.delete(kind, work.namespace, each["metadata"]["name"])  # the cluster would delete that of an earlier Job later
-            self.client.create(kind, _owned(each, created))
+            # The cluster would delete that of an earlier Job later.
+            self.client.delete(kind_of(each), work.namespace, each["metadata"]["name"])
+            self.client.create(kind_of(each), owned(each, created, controller=True))
         return self.client.merge(JOB, work.namespace, work.name, {"spec": {"suspend": False}})
 
     def _run(self, work: Work, cron_job: Object | None = None) -> Mapping[str, Any]:
@@ -175,7 +176,7 @@ class Jobs:
 
     def _result(self, namespace: str, job: str) -> Mapping[str, Any]:
         for pod in self.client.find(POD, namespace, f"job-name={job}"):
-            statuses = (*pod["status"].get("initContainerStatuses", ()), *pod["status"].get("containerStatuses", ()))
+            statuses = ready.container_statuses(pod)
             if any(each["name"] == CONTAINER and "terminated" in each["state"] for each in statuses):
                 # The node splits long lines, and counts the pieces as lines.
                 last = self.client.output(namespace, pod["metadata"]["name"], CONTAINER, KEPT.size).splitlines()[-1:]
@@ -186,7 +187,7 @@ class Jobs:
 
     def _remove(self, namespace: str, name: str) -> None:
         self.client.delete(JOB, namespace, name)
-        self.until_none(lambda: self.client.find(POD, namespace, f"{RUN}={name}"))
+        self.until_none(lambda: self.client.find(POD, namespace, f"{labels.INSTANCE}={name}"))
 
 
 def _scheduled_name(part: Part) -> str:
@@ -194,15 +195,8 @@ def _scheduled_name(part: Part) -> str:
 
 
 def _saving(part: Part) -> str:
-    return ",".join(map("=".join, manifests.saving(part.name).items()))
+    return labels.matching(manifests.saving(part.name))
 
 
 def _name(part: Part, label: str) -> str:
     return short(f"copy-{part.name}-{label}", 63)
-
-
-def _owned(item: Object, owner: Object | None) -> Object:
-    if not owner:
-        return item
-    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"], "uid": owner["metadata"]["uid"]}
-    return item | {"metadata": item["metadata"] | {"ownerReferences": [reference | {"controller": True}]}}

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import base64
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
@@ -14,13 +13,14 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import CORE, PACKAGE
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.pod import SECURITY
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, CRON_JOB, JOB, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, HOSTNAME, INSTANCE, NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED, RESTRICTED_CONTAINER, RESTRICTED_POD
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import DNS, Access
 
 CONTAINER = "backup"
-RUN = "app.kubernetes.io/instance"
 SECONDS = 12 * 3600
 """The longest time of a Job. restic continues with what an interrupted one has sent."""
 SHIPPED = ("_base/clock.py", "_base/command.py", "_base/errors.py", "_base/limits.py", "_base/terminal.py", "_operations/backup/files/pod/*.py")
@@ -64,11 +64,12 @@ class Work:
 
     @property
     def labels(self) -> dict[str, str]:
-        own = {"app.kubernetes.io/name": "backup", "app.kubernetes.io/component": "backup", RUN: self.name, PART: short(self.part, 63)}
+        own = {NAME: "backup", COMPONENT: "backup", INSTANCE: self.name, PART: short(self.part, 63)}
         return own | ({_SAVES: own[PART]} if self.task["step"] == "save" else {})
 
-    def object(self, version: str, kind: str, suffix: str = "", **content: Any) -> Object:
-        return {"apiVersion": version, "kind": kind, "metadata": {"name": self.name + suffix, "namespace": self.namespace, "labels": self.labels}, **content}
+    @property
+    def pod(self) -> TemporaryPod:
+        return TemporaryPod(self.name, self.namespace, self.labels, self.pull_secret)
 
 
 def short(name: str, most: int) -> str:
@@ -104,29 +105,24 @@ def cron_job(work: Work, objective: timedelta) -> Object:
         "failedJobsHistoryLimit": 1,
         "jobTemplate": {"metadata": {"labels": work.labels}, "spec": _job(work) | {"backoffLimit": 1}},
     }
-    return work.object("batch/v1", "CronJob", spec=spec)
+    return work.pod.manifest(CRON_JOB, spec=spec)
 
 
 def job(work: Work) -> Object:
     """Return a Job that waits until ``needed`` exists. The cluster deletes it, if its caller was killed."""
-    return work.object("batch/v1", "Job", spec=_job(work) | {"backoffLimit": 0, "suspend": True, "ttlSecondsAfterFinished": 86400})
+    waiting = {"backoffLimit": 0, "suspend": True, "ttlSecondsAfterFinished": 86400}
+    return work.pod.manifest(JOB, spec=_job(work) | waiting)
 
 
 def needed(work: Work) -> list[Object]:
     """Return the program, the rules of the network, and the login at the registry."""
-    own, egress = {"matchLabels": {RUN: work.name, PART: work.labels[PART]}}, [*(work.access.egress if work.access else ()), *work.source.egress]
-    found = [work.object("v1", "ConfigMap", data={key: file.read_text() for key, file in _program().items()})]
+    own, egress = {"matchLabels": {INSTANCE: work.name, PART: work.labels[PART]}}, [*(work.access.egress if work.access else ()), *work.source.egress]
+    found = [work.pod.manifest(CONFIG_MAP, data={key: file.read_text() for key, file in _program().items()})]
     if work.source.server:
         server, ports = {"matchLabels": dict(work.source.server[0])}, [{"port": work.source.server[1], "protocol": "TCP"}]
         egress += [DNS, {"ports": ports, "to": [{"podSelector": server}]}]
-        admitting = {"podSelector": server, "policyTypes": ["Ingress"], "ingress": [{"ports": ports, "from": [{"podSelector": own}]}]}
-        found.append(work.object("networking.k8s.io/v1", "NetworkPolicy", "-server", spec=admitting))
-    rules = {"podSelector": own, "policyTypes": ["Ingress", "Egress"], **({"egress": egress} if egress else {})}
-    found.append(work.object("networking.k8s.io/v1", "NetworkPolicy", spec=rules))
-    if work.pull_secret:
-        login = {".dockerconfigjson": base64.b64encode(work.pull_secret).decode()}
-        found.append(work.object("v1", "Secret", "-pull", type="kubernetes.io/dockerconfigjson", data=login))
-    return found
+        found.append(work.pod.policy(server, "-server", ingress=[{"ports": ports, "from": [{"podSelector": own}]}]))
+    return [*found, work.pod.policy(own, ingress=[], egress=egress), *work.pod.pull_secrets()]
 
 
 def _program() -> dict[str, Path]:
@@ -139,14 +135,13 @@ def _job(work: Work) -> Object:
     items = [{"key": key, "path": f"{PACKAGE.replace('.', '/')}/{file.relative_to(CORE)}"} for key, file in _program().items()]
     pod = {
         "restartPolicy": "Never",
-        "automountServiceAccountToken": False,
-        "enableServiceLinks": False,
+        **ISOLATED,
         **({"hostname": short(f"backup-{work.part}", 63)} if _SAVES in labels else {}),  # see pod.repository.unlock
-        "imagePullSecrets": [{"name": f"{work.name}-pull"}] if work.pull_secret else [],
-        "securityContext": {**source.identity, "runAsNonRoot": source.identity.get("runAsUser") != 0, "seccompProfile": {"type": "RuntimeDefault"}},
+        "imagePullSecrets": work.pod.image_pull_secrets,
+        "securityContext": {**source.identity, **RESTRICTED_POD, "runAsNonRoot": source.identity.get("runAsUser") != 0},
         "affinity": affinity,
         "tolerations": [each for user in source.beside for each in user.pod.get("tolerations") or ()],
-        "initContainers": [{"securityContext": SECURITY} | each for each in source.before],
+        "initContainers": [{"securityContext": RESTRICTED_CONTAINER} | each for each in source.before],
         "containers": [_container(work)],
         "volumes": [{"name": "program", "configMap": {"name": work.name, "items": items}}, {"name": SCRATCH["name"], "emptyDir": {}}, *source.volumes],
     }
@@ -164,7 +159,7 @@ def _container(work: Work) -> Object:
         "command": ["python3", "-B", "-m", f"{__package__}.pod.main"],
         "env": environment(env | {"RESTIC_CACHE_DIR": f"{folder}/cache"}),
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi"}, "limits": {"memory": "1Gi"}},
-        "securityContext": SECURITY | (_OF_ROOT if work.source.identity.get("runAsUser") == 0 else {}),
+        "securityContext": RESTRICTED_CONTAINER | (_OF_ROOT if work.source.identity.get("runAsUser") == 0 else {}),
         "volumeMounts": [{"name": "program", "mountPath": "/program", "readOnly": True}, SCRATCH, *work.source.mounts],
     }
 
@@ -180,7 +175,7 @@ def _placed(work: Work) -> tuple[dict[str, str], Object]:
     if users and (keys := sorted(set.intersection(*(set(user.labels) for user in users))) or sorted(users[0].labels)):
         labels = dict.fromkeys(keys, work.name) | labels
         terms = [{"key": key, "operator": "In", "values": sorted({labels[key], *(user.labels[key] for user in users if key in user.labels)})} for key in keys]
-        affinity["podAffinity"] = {required: [{"labelSelector": {"matchExpressions": terms}, "topologyKey": "kubernetes.io/hostname"}]}
+        affinity["podAffinity"] = {required: [{"labelSelector": {"matchExpressions": terms}, "topologyKey": HOSTNAME}]}
     if _SAVES in labels:
         # All nodes have the same system, so this allows one such pod in the cluster.
         affinity["podAntiAffinity"] = {required: [{"labelSelector": {"matchLabels": saving(work.part)}, "topologyKey": "kubernetes.io/os"}]}

@@ -18,15 +18,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.pod import SECURITY
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY, SECRET, Kind, Object, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD as POD
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER, RESTRICTED_POD
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import issue
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import catalog, recovery, server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import Access
 
-POD = BUILT_IN["", "v1", "Pod"]
-NAME, COPY = "app.kubernetes.io/name", "slipway.platform/copy"
-_SECRET, _POLICY = BUILT_IN["", "v1", "Secret"], BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
+COPY = "slipway.platform/copy"
 _OURS, _LISTS = "postgres-copy", "list-"
 _UID, _TLS = 5432, "/etc/postgresql-tls"
 _START_SECONDS, _LIST_SECONDS, _LOG_LINES = 300, 900, 200
@@ -52,17 +53,12 @@ def name_of(label: str) -> str:
 
 def objects(wish: Wish, namespace: str, access: Access, pull_secret: bytes) -> list[Object]:
     """Return the pod last, after all that it needs."""
-    name, labels = name_of(wish.label), {NAME: _OURS, COPY: wish.label}
-
-    def made(kind: Kind, suffix: str = "", **content: object) -> Object:
-        return {"apiVersion": kind.api_version, "kind": kind.kind, "metadata": {"name": name + suffix, "namespace": namespace, "labels": labels}, **content}
-
-    spec = access.attach(_spec(wish)) | ({"imagePullSecrets": [{"name": f"{name}-pull"}]} if pull_secret else {})
-    pod = made(POD, spec=spec)
+    own = {NAME: _OURS, COPY: wish.label}
+    temporary = TemporaryPod(name_of(wish.label), namespace, own, pull_secret)
+    pod = temporary.pod(wish.seconds, access.attach(_spec(wish)))
     pod["metadata"]["annotations"] = dict(wish.annotations)
-    needed = [made(_POLICY, spec={"podSelector": {"matchLabels": labels}, "policyTypes": ["Egress"], "egress": access.egress})]
-    needed += [made(_SECRET, "-pull", type="kubernetes.io/dockerconfigjson", data={".dockerconfigjson": _encoded(pull_secret)})] if pull_secret else []
-    return [*needed, *([made(_SECRET, data={"tls.pem": _encoded(wish.tls)})] if wish.tls else []), pod]
+    tls = [temporary.manifest(SECRET, data={"tls.pem": base64.b64encode(wish.tls).decode()})] if wish.tls else []
+    return [temporary.policy({"matchLabels": own}, egress=access.egress), *temporary.pull_secrets(), *tls, pod]
 
 
 def _spec(wish: Wish) -> Object:
@@ -74,17 +70,12 @@ def _spec(wish: Wish) -> Object:
         "command": ["tini", "--", *(word.replace("$", "$$") for word in wish.command)],  # the kubelet expands $(NAME)
         "env": [{"name": "TLS", "value": f"{_TLS}/tls.pem"}] if wish.tls else [],
         "resources": {"requests": {"cpu": "10m", "memory": "64Mi", "ephemeral-storage": str(wish.size)}, "limits": {"memory": "1Gi"}},
-        "securityContext": SECURITY,
+        "securityContext": RESTRICTED_CONTAINER,
         "volumeMounts": [{"name": name, "mountPath": path} for name, path in mounts.items()],
     }
-    user = {"runAsNonRoot": True, "runAsUser": _UID, "runAsGroup": _UID, "fsGroup": _UID, "fsGroupChangePolicy": "OnRootMismatch"}
+    user = {"runAsUser": _UID, "runAsGroup": _UID, "fsGroup": _UID, "fsGroupChangePolicy": "OnRootMismatch"}
     return {
-        "restartPolicy": "Never",
-        "activeDeadlineSeconds": wish.seconds,
-        "terminationGracePeriodSeconds": 1,
-        "automountServiceAccountToken": False,
-        "enableServiceLinks": False,
-        "securityContext": user | {"seccompProfile": {"type": "RuntimeDefault"}},
+        "securityContext": RESTRICTED_POD | user,
         "containers": [container],
         "volumes": [{"name": name, **sources.get(name, {"emptyDir": {}})} for name in mounts],
     }
@@ -108,7 +99,8 @@ def remove(client: Client, namespace: str, label: str, patient: bool = True) -> 
     name = name_of(label)
     if client.delete(POD, namespace, name) and patient:
         gone(client, POD, namespace, name)
-    client.map(lambda each: client.delete(each[0], namespace, each[1]), [(_POLICY, name), (_SECRET, name), (_SECRET, f"{name}-pull")])
+    needed = [(NETWORK_POLICY, name), (SECRET, name), (SECRET, f"{name}-pull")]
+    client.map(lambda each: client.delete(each[0], namespace, each[1]), needed)
 
 
 def gone(client: Client, kind: Kind, namespace: str, name: str) -> None:
@@ -152,7 +144,7 @@ class Pods:
     def _start(self, wish: Wish) -> None:
         pull_secret = read_file(Path(self.pull_secret_file), MANIFESTS) if self.pull_secret_file else b""
         *needed, pod = objects(wish, self.namespace, self.access, pull_secret)
-        self.client.map(lambda each: self.client.apply(_POLICY if each["kind"] == _POLICY.kind else _SECRET, each, force=True), needed)
+        self.client.map(lambda each: self.client.apply(kind_of(each), each, force=True), needed)
         live = self.client.create(POD, pod)
         try:
             wait.ready_within(self.client, _START_SECONDS, [live], f"{COPY}={wish.label}", self.progress)
@@ -179,7 +171,3 @@ def _ending(pod: Object | None) -> str:
     """Return the reason for which a pod's container ended, or ""."""
     states = (each["state"] for each in (pod or {}).get("status", {}).get("containerStatuses", ()))
     return next((state["terminated"].get("reason", "Error") for state in states if "terminated" in state), "")
-
-
-def _encoded(content: bytes) -> str:
-    return base64.b64encode(content).decode()
