@@ -7,7 +7,7 @@ Source: https://prometheus.io/docs/prometheus/latest/querying/api/
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -39,6 +39,10 @@ class Metrics:
     def value(self, query: str) -> float:
         """Return the value of a query; 0 if it finds nothing."""
         return next((value for _, value in self.current(query)), 0.0)
+
+    def down(self, targets: Iterable[Mapping[str, Any]]) -> list[Mapping[str, Any]]:
+        """Return the ``targets`` of the role's result of which too few pods are read."""
+        return [each for each in targets if self.value(each["query"]) < each["least"]]
 
     def current(self, query: str) -> list[tuple[dict[str, str], float]]:
         """Return the labels and the latest value of each series that a query finds. Raise ``InvalidInput`` if the query is refused."""

@@ -46,13 +46,14 @@ def check(
     place = (result, cluster.client, ca_file)
     metrics, lines, traces = Metrics.of(*place), logs.of(*place), Traces.of(*place)
     assert metrics is not None
-    word, counter = f"verify-{secrets.token_hex(12)}", _counter(metrics, subject)
+    word, balanced = f"verify-{secrets.token_hex(12)}", is_balanced(result)
+    counter = None if balanced else _counter(metrics, subject)
     # A gateway that traces only a share of the requests selects this one, because the second half of the id is low.
     trace = f"{secrets.token_hex(8)}{secrets.token_hex(4):0>16}"
     answered = send(HttpEndpoint(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
-    pods, balanced = [pod["metadata"]["name"] for pod in subject.pods], is_balanced(result)
+    pods = [pod["metadata"]["name"] for pod in subject.pods]
     used = f'count(container_memory_working_set_bytes{{namespace="{subject.namespace}",pod=~"{"|".join(pods)}"}})'
-    counted = cluster.wait(lambda: metrics.value(used) > 0 if balanced else counter() >= answered, COUNTED_SECONDS, 1.0)
+    counted = cluster.wait(lambda: counter() >= answered if counter else metrics.value(used) > 0, COUNTED_SECONDS, 1.0)
     logged = cluster.wait(lambda: lines.has_word(word), LOGGED_SECONDS, 1.0) if lines else None
     seen = judge.Observed(
         requests=answered,
@@ -108,7 +109,7 @@ def _down(cluster: Cluster, metrics: Metrics, subject: Subject, targets: Sequenc
     own = [target for target in targets if (target["job"], target["namespace"]) == (subject.service, subject.namespace)]
 
     def down() -> tuple[str, ...]:
-        return tuple(f"port {target['port']}" for target in own if metrics.value(target["query"]) < target["least"])
+        return tuple(f"port {target['port']}" for target in metrics.down(own))
 
     return down() if cluster.wait(lambda: not down(), COUNTED_SECONDS, 1.0) is None else ()
 
