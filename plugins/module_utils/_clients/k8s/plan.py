@@ -73,7 +73,7 @@ def plan(client: Client, request: Request) -> Plan:
     kinds = {i.kind for i in items if i.kind}
     members = group.members(client, recorded, kinds) if recorded else {}
     leaves = request.change.leaves if request.change else lambda _: False
-    proofs = {i.key: job for i in items if (job := migrations.proof(i.manifest, members.values()))}
+    proofs = _proofs(items, members)
     items = client.map(lambda i: _with_live(client, i, members, absent, request), [i for i in items if not leaves(i.manifest) and i.key not in proofs])
     written = {item.key for item in items}
     left = {key: live for key, live in members.items() if key not in written and (leaves(live) or live in proofs.values())}
@@ -94,6 +94,11 @@ def group_of(request: Request) -> ApplySet:
 def _absent(client: Client, namespaces: list[str]) -> frozenset[str]:
     found = client.map(lambda name: client.get(NAMESPACE, None, name), namespaces)
     return frozenset(name for name, live in zip(namespaces, found, strict=True) if live is None)
+
+
+def _proofs(items: list[Item], members: Mapping[Key, Object]) -> dict[Key, Object]:
+    """Return the completed Job for each migration that it makes needless."""
+    return {i.key: job for i in items if (job := migrations.proof(i.manifest, members.values()))}
 
 
 def _items(client: Client, request: Request, group: ApplySet) -> list[Item]:

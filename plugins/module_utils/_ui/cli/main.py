@@ -23,11 +23,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.collection 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import moment
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS, only_reads
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, named_services, say
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, one_off, plays, pod, words
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, plays, words
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
 
 MISTAKE, FAILED, INTERRUPTED = 2, 125, 130
@@ -189,6 +188,8 @@ def _key(place: EnvironmentSession, line: Line) -> int:
 
 
 def _logs(place: EnvironmentSession, line: Line) -> int:
+    from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import moment
+
     options, now = line.options, utc_now()
     with wrong_at("--since"):
         since = moment(options["since"], now, assume_utc=True) if "since" in options else None
@@ -237,6 +238,8 @@ def _streams() -> list[str]:
 
 
 def _run(place: EnvironmentSession, line: Line) -> int:
+    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import one_off, pod
+
     if line.verb == "run" and not line.rest:
         raise InvalidInput(f"name the command after `--`: ./slipway {line.environment} run [SERVICE] -- COMMAND...")
     seconds, service = line.number("deadline", 1) or one_off.SECONDS, place.service(line.service)
