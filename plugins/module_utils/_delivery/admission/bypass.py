@@ -51,9 +51,10 @@ def _shut(asked: Rejections, rules: Policy, trust: Trust, image: str, connect: C
     facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
     opened = bypass.read(rules.bypass, candidate, facts, now)
     why = "; ".join(filter(None, (*opened.ignored, facts.why_unknown(FACTS, candidate.digest))))
+    wanted = rules.part(signatures.Signatures)
     verdicts = [
         deny(GATE, "missing", f"{candidate.service} has no bypass for `{GATE}`" + (f" ({why})" if why else "")),
-        stop.gate(rules.stop, candidate, facts, now),
-        *([signatures.gate(rules.signatures, candidate, facts, now)] if rules.signatures else []),
+        stop.gate(rules.part(stop.Stop), candidate, facts, now),
+        *([signatures.gate(wanted, candidate, facts, now)] if wanted else []),
     ]
     return opened.gates.get(GATE), [each for each in bypass.apply(verdicts, opened) if each.outcome != "allow"]

@@ -133,7 +133,8 @@ class Listing:
             return {}
         if foreign := [image for image in images if image not in built and image not in self._helpers]:
             self.warnings.append(f"these images are admitted without a signature, because a service names them and does not build them: {', '.join(foreign)}")
-        wanted, found = rules.signatures or signatures.Signatures(frozenset(rules.keys), 1), dict[str, str]()
+        wanted = rules.part(signatures.Signatures) or signatures.Signatures(frozenset(rules.keys), 1)
+        found: dict[str, str] = {}
         with asked.connect() as connect:
             for image in (each for each in images if each in built):
                 candidate, named = asked.candidate(image), Reference.parse(image)

@@ -7,6 +7,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, whole
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_quorum
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     SKEW,
@@ -22,8 +24,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     short,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, NAMES
 
 GATE = "approvals"
+_VALID = timedelta(days=7)
 
 
 @dataclass(frozen=True)
@@ -85,3 +89,13 @@ def expiry(fact: Fact) -> datetime | None:
     except ValueError:
         return None
     return expires.astimezone(UTC) if expires.tzinfo else None
+
+
+DEFINITION = Gate(
+    GATE,
+    schema=mapping({"quorum": whole(1, 100), "from": NAMES, "valid": DURATION}, ("quorum", "from")),
+    check=lambda setting: check_quorum(setting, "from"),
+    read=lambda setting: Approvals(setting.get("quorum"), setting.signers("from"), setting.period("valid", _VALID)),
+    judge=gate,
+    awaited=("quorum",),
+)

@@ -8,14 +8,19 @@ second all count, so the worse one decides. Scans with the sample database are a
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
+from datetime import UTC, date, datetime, time, timedelta
 
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, scans
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, text
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, scans, vex
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     LONG_AGO,
+    RUNNING_SCANS,
     SKEW,
     Candidate,
     Fact,
@@ -30,8 +35,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     span,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DATE, DURATION, NAME, NAMES, REASON, list_of
 
 GATE = "attestations"
+_OWN_TYPES = ("built", "tested", "scanned", "deployed", "verified", "promoted", "sbom", "provenance")
+_OF_A_SCAN = ("scanner", "severity", "grace", "vex", "exceptions")
 
 
 @dataclass(frozen=True)
@@ -92,9 +100,14 @@ def _title(required: Required) -> str:
     return f"{required.type} ({required.series})" if required.series else required.type
 
 
+def _remedy(required: Required, candidate: Candidate, facts: Facts) -> str:
+    is_ours = required.type == "scanned" and required.series in ("", "grype")
+    return f": run {scans.command(candidate, facts)}" if is_ours else ""
+
+
 def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime) -> _Judged:
     title = _title(required)
-    remedy = f": run {scans.command(candidate, facts)}" if required.type == "scanned" and required.series in ("", "grype") else ""
+    remedy = _remedy(required, candidate, facts)
     newest = _newest(required, facts, candidate.digest, now)
     if not newest:
         return _Judged([("missing", f"{title} by {names(required.by)} is missing{remedy}")])
@@ -144,3 +157,76 @@ def _newest(required: Required, facts: Facts, digest: str, now: datetime) -> lis
 def _series(fact: Fact) -> str:
     """Return the name that distinguishes statements of the same type."""
     return findings.scanner(fact) if fact.type in findings.TYPES else str(fact.predicate.get("suite", "")) if fact.type == "tested" else ""
+
+
+def _check(setting: Setting) -> Iterator[Problem]:
+    for entry in setting.entries():
+        yield from _check_keys(entry)
+        compares = entry.get("type") in findings.TYPES and not entry.get("severity")
+        for exception in entry.entries("exceptions"):
+            if compares and not exception.get("package"):
+                hint = "name the package that has the finding, as the scan prints it"
+                yield exception.wrong_key("`package` is missing", hint)
+            yield from exception.at("expires").check_with(_end_of)
+
+
+def _check_keys(entry: Setting) -> Iterator[Problem]:
+    """Verify that the type of a requirement exists, and that its other keys apply to it."""
+    kind = entry.get("type")
+    if kind not in _OWN_TYPES and "://" not in kind:
+        yield entry.at("type").wrong_value(f"`{kind}` is not a type of attestation", did_you_mean(kind, _OWN_TYPES))
+    only_for = {"suite": ("tested",), "sample": ("scanned",), **dict.fromkeys(_OF_A_SCAN, findings.TYPES)}
+    for key in only_for.keys() & entry.value:
+        if kind not in only_for[key]:
+            yield entry.at(key).wrong_key(f"does not apply to {kind}, only to {only_for[key][0]}")
+        elif key in ("grace", "vex") and entry.get("severity"):
+            message = "can't be combined with `severity`, which blocks all findings above it"
+            yield entry.at(key).wrong_key(message, "remove one of them")
+    if kind == "sbom" and entry.get("max_age"):
+        yield entry.at("max_age").wrong_key("does not apply to an SBOM, which has no date")
+
+
+def _required(entry: Setting) -> Required:
+    kind, series = entry.get("type"), entry.get("suite") or entry.get("scanner") or ""
+    rule = _rule(entry) if kind in findings.TYPES else None
+    return Required(kind, entry.signers(), entry.period("max_age", None), series, rule, entry.get("sample", False))
+
+
+def _rule(entry: Setting) -> scans.Rule:
+    listed = entry.get("exceptions", [])
+    exceptions = tuple(scans.Exemption(**{**one, "expires": _end_of(one["expires"])}) for one in listed)
+    files = [entry.files[name] for name in entry.get("vex", []) if name in entry.files]
+    claims = tuple(claim for file in files for claim in vex.read(file))
+    return scans.Rule(entry.get("severity", ""), entry.period("grace", scans.GRACE), exceptions, claims)
+
+
+def _end_of(day: str) -> datetime:
+    """Return the end (UTC) of a date: the day itself still counts."""
+    return datetime.combine(date.fromisoformat(day), time(), UTC) + timedelta(days=1)
+
+
+_EXCEPTION_FIELDS = {"id": NAME, "package": NAME, "owner": NAME, "reason": REASON, "expires": DATE}
+_EXCEPTION = mapping(_EXCEPTION_FIELDS, ("id", "owner", "reason", "expires"))
+_ACCEPTED = "a list of findings that are accepted for a time"
+_VEX = text("the path of an OpenVEX file (JSON), from the folder of the policy", minLength=1)
+_FIELDS = {
+    "type": text("a type: built, tested, scanned, deployed, sbom, provenance, or the URI of a predicate", minLength=1),
+    "by": NAMES,
+    "max_age": DURATION,
+    "suite": NAME,
+    "scanner": NAME,
+    "sample": {"type": "boolean"},
+    "severity": {"enum": list(findings.SEVERITIES)},
+    "grace": DURATION,
+    "vex": list_of(_VEX, "a list of paths of OpenVEX files"),
+    "exceptions": {"type": "array", "items": _EXCEPTION, "x-expected": _ACCEPTED},
+}
+DEFINITION = Gate(
+    GATE,
+    schema=list_of(mapping(_FIELDS, ("type",)), "a list of attestations, each with its type"),
+    check=_check,
+    read=lambda setting: Attestations(tuple(map(_required, setting.entries()))),
+    needs=lambda part: [RUNNING_SCANS] if any(required.compares for required in part.required) else [],
+    judge=gate,
+    awaited=("missing",),
+)

@@ -7,31 +7,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import release
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import (
-    approvals,
-    attestations,
-    bypass,
-    rejected,
-    restored,
-    signatures,
-    soak,
-    stop,
-    upstream,
-    verified,
-    versions,
-    windows,
-)
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import KINDS, Candidate, Facts, Outcome, Verdict, allow, deny, moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, soak, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import KINDS, Candidate, Fact, Facts, Outcome, Verdict, allow, deny, moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 
-# Verdicts that a rollback overrides, because the digest passed these gates when it was promoted here. A failed verification is not among them.
-_PASSED_BEFORE = {
-    "upstream": ("skipped",),
-    "verified": ("not_verified", "too_old"),
-    "soak": ("not_verified", "not_running", "soaking", soak.ASLEEP, soak.END_UNKNOWN, "replaced"),
-}
 _MAX_TURNS = 100
 
 
@@ -49,9 +32,11 @@ def evaluate(policy: Policy, candidate: Candidate, facts: Facts, now: datetime) 
     if candidate.environment != policy.environment:
         return (deny("policy", "wrong_policy", f"this is the policy of {policy.environment}, not of {candidate.environment}"),)
     now = now.astimezone(UTC)
-    verdicts = _unassigned(facts) + _configured(policy, candidate, facts, now)
-    if candidate.rollback:
-        verdicts = [_rolled_back(policy, verdict, candidate, facts, now) for verdict in verdicts]
+    record = versions.recorded(candidate, facts, now) if candidate.rollback else None
+    verdicts = _unassigned(facts)
+    for gate, part in policy.parts.items():
+        verdict = gate.judge(part, candidate, facts, now)
+        verdicts.append(_rolled_back(policy, gate, verdict, record) if record else verdict)
     opened = bypass.read(policy.bypass, candidate, facts, now)
     return (*bypass.apply(verdicts, opened), bypass.gate(policy.bypass, candidate, facts, now))
 
@@ -87,42 +72,15 @@ def forecast(policy: Policy, candidate: Candidate, facts: Facts, now: datetime) 
     return Forecast(None, f"no opening was found up to {moment(time)}")
 
 
-def _configured(policy: Policy, candidate: Candidate, facts: Facts, now: datetime) -> list[Verdict]:
-    """Evaluate the gates that always apply, then those that the policy configures."""
-    given = (candidate, facts, now)
-    verdicts = [
-        stop.gate(policy.stop, *given),
-        rejected.gate(policy.rejected, *given),
-        upstream.gate(policy.upstream, *given),
-        versions.gate(policy.versions, *given),
-    ]
-    if policy.verified:
-        verdicts.append(verified.gate(policy.verified, *given))
-    if policy.soak:
-        verdicts.append(soak.gate(policy.soak, *given))
-    if policy.attestations:
-        verdicts.append(attestations.gate(policy.attestations, *given))
-    if policy.signatures:
-        verdicts.append(signatures.gate(policy.signatures, *given))
-    if policy.restored:
-        verdicts.append(restored.gate(policy.restored, *given))
-    if policy.approvals:
-        verdicts.append(approvals.gate(policy.approvals, *given))
-    if policy.windows:
-        verdicts.append(windows.gate(policy.windows, *given))
-    return verdicts
-
-
 def _unassigned(facts: Facts) -> list[Verdict]:
     """Deny if an unreadable source belongs to no gate."""
     return [deny("facts", "unknown", f"{key} could not be read: {why}") for key, why in facts.unknown.items() if key.partition(":")[0] not in KINDS]
 
 
-def _rolled_back(policy: Policy, verdict: Verdict, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
+def _rolled_back(policy: Policy, gate: Gate[Any], verdict: Verdict, record: Fact) -> Verdict:
     """Open a gate for a rollback to a recorded release, if the release passed it before or the policy skips it."""
-    record = versions.recorded(candidate, facts, now)
     skipped = verdict.gate in policy.rollback_skips
-    if verdict.outcome == "allow" or record is None or not (skipped or verdict.code in _PASSED_BEFORE.get(verdict.gate, ())):
+    if verdict.outcome == "allow" or not (skipped or verdict.code in gate.passed_before):
         return verdict
     why = "the policy skips this gate" if skipped else f"it passed this gate when it was promoted at {moment(record.time)}"
     return allow(verdict.gate, f"rollback: {why}; otherwise: {verdict.reason}", "rollback")

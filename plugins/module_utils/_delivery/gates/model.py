@@ -19,6 +19,8 @@ Outcome = Literal["allow", "deny", "defer"]
 # Kinds of facts and keys of ``Facts.unknown``. ``facts:<digest>`` and ``releases:<environment>`` limit a kind to one digest or environment.
 FACTS, SIGNATURES, RELEASES, TAGS, DRILLS = "facts", "signatures", "releases", "tags", "drills"
 KINDS = (FACTS, SIGNATURES, RELEASES, TAGS, DRILLS)
+# The statements of the kind ``FACTS`` that tell the findings of the running release.
+RUNNING_SCANS = "running scans"
 
 # Tolerance for a signer's clock that is ahead of ours.
 SKEW = timedelta(minutes=5)

@@ -5,50 +5,68 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import limits
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import structure
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document, parse, text_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema, mapping, named, text
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.zones import zone
-from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import KINDS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, meaning, scans, vex
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations, Required
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.bypass import Bypass
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.rejected import Entry, Rejected
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.restored import MAX_AGE, MEASURES, Restored
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import POLICY
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.signatures import Signatures
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.soak import Soak
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.stop import Stop
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.upstream import Upstream
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.versions import Versions
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.windows import Windows
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, stop, upstream, versions, vex
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.bypass import SHUT, Bypass
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Part, Setting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, ENVIRONMENT, NAMES, choices
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import fingerprint
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import load as load_key
 
 FILE_NAME = "policy.yml"
 _HOW = "save the public key there; `./slipway ENVIRONMENT key NAME` or `cosign generate-key-pair` creates a pair"
-_VALID = timedelta(days=7)
+_ONE_NAME = "give each person one name, so that nobody counts twice"
 _LONGEST = timedelta(hours=24)
+
+_KEY_NAME = r"^[A-Za-z0-9]([A-Za-z0-9._@+-]{0,98}[A-Za-z0-9])?$", "a name: letters, digits and . _ @ + -"
+_KEY_FILE = text("the path of a public key (PEM), from the folder of the policy or from ~", minLength=1)
+_HINTS = {
+    "freeze": "write it as a window that denies: windows: {deny: [...]}",
+    **dict.fromkeys(("stop", "bypass", "versions", "records"), "write it at the top, beside gates"),
+}
+# The schema and its messages list the keys in this order, and those of further gates after them.
+_ORDER = "verified soak upstream windows approvals signatures attestations restored rejected"
+_BELOW = dict.fromkeys(_ORDER.split()) | {gate.name: gate.schema for gate in GATES if not gate.top}
+_TOP = {
+    "environment": ENVIRONMENT,
+    "from": ENVIRONMENT,
+    "keys": {**named(_KEY_FILE, *_KEY_NAME, minProperties=1), "x-expected": "a map of names and paths of public keys"},
+    "versions": versions.DEFINITION.schema,
+    "gates": {**mapping(_BELOW), "x-unknown": _HINTS},
+    "records": mapping({"by": NAMES}, ("by",)),
+    "stop": stop.DEFINITION.schema,
+    "bypass": mapping({"from": NAMES, "longest": DURATION, "also": choices(SHUT)}, ("from",)),
+    "rollback": mapping({"skip": choices(["windows", "approvals", "attestations"])}, ("skip",)),
+}
+POLICY: Schema = {
+    "$schema": "https://json-schema.org/draft/2020-12/schema",
+    "title": "policy.yml for Slipway: what a promotion to an environment needs",
+    **mapping(_TOP, ("environment", "keys", "gates")),
+}
+"""The source of ``docs/policy.schema.json``."""
 
 
 @dataclass(frozen=True)
 class Policy:
     """``keys``: absolute paths of PEM files by name. ``digest``: ``sha256:<hex>`` of the content, the keys and the OpenVEX files.
 
-    ``records``: the keys that are trusted to record deployments and promotions in this environment. Gates that are None do not apply.
+    ``records``: the keys that are trusted to record deployments and promotions in this environment.
+    ``parts``: the gates that apply, in order, with their settings.
     """
 
     environment: str
@@ -56,20 +74,21 @@ class Policy:
     keys: Mapping[str, str]
     digest: str
     records: frozenset[str]
-    versions: Versions
-    rejected: Rejected
-    upstream: Upstream
-    stop: Stop | None
+    versions: versions.Versions
+    rejected: rejected.Rejected
+    upstream: upstream.Upstream
     bypass: Bypass
     rollback_skips: frozenset[str]
-    verified: Verified | None
-    soak: Soak | None
-    windows: Windows | None
-    approvals: Approvals | None
-    signatures: Signatures | None
-    attestations: Attestations | None
-    restored: Restored | None = None
+    parts: Mapping[Gate[Any], Any]
     warnings: tuple[str, ...] = ()
+
+    def part(self, kind: type[Part]) -> Part | None:
+        """Return the setting of a gate, by its class; None if the policy has none."""
+        return next((part for part in self.parts.values() if isinstance(part, kind)), None)
+
+    def needs(self, facts: str) -> bool:
+        """Tell whether a gate needs these facts, which are read only on demand."""
+        return any(facts in gate.needs(part) for gate, part in self.parts.items())
 
     def recorders(self, environment: str) -> frozenset[str]:
         """Return the keys that are trusted to record deployments and promotions in an environment, in its ledger and in statements."""
@@ -83,7 +102,7 @@ def load(path: Path, keys: bool = True) -> Policy:
     document, problems = (None, [text]) if isinstance(text, Problem) else check_text(text, str(path))
     if document is None or problems:
         raise refuse(problems)
-    policy = _policy(document.data, *_keys(document, path.parent), _vex(document, path.parent)) if keys else _policy(document.data, {}, {})
+    policy = _policy(document, *_keys(document, path.parent), _vex(document, path.parent)) if keys else _policy(document, {}, {}, {})
     return replace(policy, warnings=tuple(str(each) for each in document.warnings))
 
 
@@ -95,8 +114,32 @@ def check_text(text: str, file: str) -> tuple[Document | None, list[Problem]]:
     document = structure.settled(document, POLICY)
     problems += structure.check(document, POLICY)
     if not problems:
-        problems += meaning.problems(document)
+        problems += _problems(Setting(document, frozenset(document.data["keys"])))
     return document, sorted(set(problems))
+
+
+def _problems(root: Setting) -> Iterator[Problem]:
+    """Yield the mistakes that the schema can't describe."""
+    yield from _unknown_names(root, POLICY)
+    owners: dict[str, str] = {}
+    for name, file in root.get("keys").items():
+        if owners.setdefault(file, name) != name:
+            yield root.at("keys", name).wrong_value(f"is already the key of {owners[file]}", _ONE_NAME)
+    if root.get("from") == root.get("environment"):
+        yield root.at("from").wrong_value("is the environment itself")
+    for gate in GATES:
+        if gate.setting(root).given:
+            yield from gate.check(gate.setting(root))
+
+
+def _unknown_names(setting: Setting, schema: Schema) -> Iterator[Problem]:
+    """Verify that every name has a key, wherever the schema takes names of keys."""
+    for key, inner in schema.get("properties", {}).items():
+        yield from _unknown_names(setting.at(key), inner)
+    for entry in setting.entries() if "items" in schema else ():
+        yield from _unknown_names(entry, schema["items"])
+        if schema == NAMES and entry.value not in setting.keys:
+            yield entry.wrong_value(f"`{entry.value}` has no key", did_you_mean(entry.value, setting.keys))
 
 
 def _keys(document: Document, folder: Path) -> tuple[dict[str, str], dict[str, str]]:
@@ -113,7 +156,7 @@ def _keys(document: Document, folder: Path) -> tuple[dict[str, str], dict[str, s
             continue
         if found in prints.values():
             other = next(key for key, value in prints.items() if value == found)
-            problems.append(document.at_value(("keys", name), f"is the same key as that of {other}", "give each person one name, so that nobody counts twice"))
+            problems.append(document.at_value(("keys", name), f"is the same key as that of {other}", _ONE_NAME))
         paths[name], prints[name] = str(path), found
     if problems:
         raise refuse(problems)
@@ -150,77 +193,21 @@ def _digest(data: Any, prints: Mapping[str, str]) -> str:
     return str(Digest.of(canonical({**data, "keys": prints})))
 
 
-def _policy(data: Any, keys: dict[str, str], prints: dict[str, str], files: Mapping[str, Any] = MappingProxyType({})) -> Policy:
-    gates, upstream, everybody = data["gates"], data.get("from", ""), frozenset(keys)
-    lifters = frozenset(data.get("bypass", {}).get("from", ()))
-    rejected = Rejected(tuple(Entry(entry["digest"], entry["reason"], entry["by"]) for entry in gates.get("rejected", [])), lifters)
-    verified = Verified(upstream, _by(gates.get("verified", {}), everybody), _age(gates.get("verified", {})))
-    asked = verified if "verified" in gates else None
-    soak = Soak(meaning.duration(gates["soak"]), verified) if "soak" in gates else None
-    accept = tuple(kind for kind in KINDS if kind in data.get("versions", {}).get("accept", KINDS))
-    bypass = data.get("bypass", {})
+def _policy(document: Document, keys: dict[str, str], prints: dict[str, str], files: Mapping[str, Any]) -> Policy:
+    data, root = document.data, Setting(document, frozenset(keys), files)
+    parts = {gate: gate.read(gate.setting(root)) for gate in GATES if gate.always or gate.setting(root).given}
+    bypass = root.at("bypass")
+    people, also = frozenset(bypass.get("from", ())), frozenset(bypass.get("also", ()))
     return Policy(
         environment=data["environment"],
-        upstream_name=upstream,
+        upstream_name=data.get("from", ""),
         keys=keys,
         digest=_digest({**data, "vex": files} if files else data, prints),
-        records=_by(data.get("records", {}), everybody),
-        versions=Versions(meaning.scheme(data.get("versions", {})), accept, rejected, asked, soak),
-        rejected=rejected,
-        upstream=Upstream(upstream, _by(gates.get("upstream", {}), everybody)),
-        stop=_stop(data.get("stop")),
-        bypass=Bypass(lifters, _length(bypass, "longest", _LONGEST), frozenset(bypass.get("also", ()))),
-        rollback_skips=frozenset(data.get("rollback", {}).get("skip", ())),
-        verified=asked,
-        soak=soak,
-        windows=_windows(gates.get("windows")),
-        approvals=_approvals(gates.get("approvals")),
-        signatures=Signatures(_by(gates["signatures"], everybody), gates["signatures"].get("quorum", 1)) if "signatures" in gates else None,
-        attestations=Attestations(tuple(_required(entry, everybody, files) for entry in gates["attestations"])) if "attestations" in gates else None,
-        restored=_restored(gates["restored"], _by(data.get("records", {}), everybody)) if "restored" in gates else None,
+        records=root.at("records").signers(),
+        versions=parts[versions.DEFINITION],
+        rejected=parts[rejected.DEFINITION],
+        upstream=parts[upstream.DEFINITION],
+        bypass=Bypass(people, bypass.period("longest", _LONGEST), also),
+        rollback_skips=frozenset(root.at("rollback").get("skip", ())),
+        parts=parts,
     )
-
-
-def _by(data: Mapping[str, Any], everybody: frozenset[str]) -> frozenset[str]:
-    return frozenset(data.get("by", everybody))
-
-
-def _age(data: Mapping[str, Any]) -> timedelta | None:
-    return meaning.duration(data["max_age"]) if "max_age" in data else None
-
-
-def _length(data: Mapping[str, Any], key: str, default: timedelta) -> timedelta:
-    return meaning.duration(data[key]) if key in data else default
-
-
-def _stop(data: Mapping[str, Any] | None) -> Stop | None:
-    return Stop(data["reason"], data["by"], datetime.fromisoformat(data["since"]).astimezone(UTC)) if data else None
-
-
-def _windows(data: Mapping[str, Any] | None) -> Windows | None:
-    if data is None:
-        return None
-    name = data.get("zone", meaning.UTC_NAME)
-    allow, deny = (tuple(meaning.window(entry, name) for entry in data.get(kind, [])) for kind in ("allow", "deny"))
-    return Windows(zone(name), allow, deny)
-
-
-def _approvals(data: Mapping[str, Any] | None) -> Approvals | None:
-    return Approvals(data["quorum"], frozenset(data["from"]), _length(data, "valid", _VALID)) if data else None
-
-
-def _restored(data: Mapping[str, Any], recorders: frozenset[str]) -> Restored:
-    return Restored(_by(data, recorders), _length(data, "max_age", MAX_AGE), {key: meaning.duration(data[key]) for key in MEASURES if key in data})
-
-
-def _required(data: Mapping[str, Any], everybody: frozenset[str], files: Mapping[str, Any]) -> Required:
-    series = data.get("suite") or data.get("scanner") or ""
-    rule = _rule(data, files) if data["type"] in findings.TYPES else None
-    return Required(data["type"], _by(data, everybody), _age(data), series, rule, data.get("sample", False))
-
-
-def _rule(data: Mapping[str, Any], files: Mapping[str, Any]) -> scans.Rule:
-    listed = data.get("exceptions", [])
-    exceptions = tuple(scans.Exemption(one["id"], one["owner"], one["reason"], meaning.end_of(one["expires"]), one.get("package", "")) for one in listed)
-    claims = tuple(claim for file in data.get("vex", []) if file in files for claim in vex.read(files[file]))
-    return scans.Rule(data.get("severity", ""), _length(data, "grace", scans.GRACE), exceptions, claims)

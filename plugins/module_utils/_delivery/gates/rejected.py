@@ -8,6 +8,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     Candidate,
@@ -20,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     short,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DIGEST, NAME, REASON, list_of
 
 GATE, LIFTED = "rejected", "lifted"
 
@@ -82,3 +85,12 @@ def told(rejection: Fact) -> str:
 
 def _naming(rejection: Fact, facts: Facts) -> list[Fact]:
     return [lift for lift in facts.of("lifted", rejection.digest) if name_of(rejection) in lift.predicate["rejections"] and lift.predicate["reason"].strip()]
+
+
+def read(setting: Setting) -> Rejected:
+    entries = tuple(Entry(**entry) for entry in setting.value or ())
+    return Rejected(entries, frozenset(setting.root.at("bypass").get("from", ())))
+
+
+_ENTRY = mapping({"digest": DIGEST, "reason": REASON, "by": NAME}, ("digest", "reason", "by"))
+DEFINITION = Gate(GATE, schema=list_of(_ENTRY, "a list of digests"), read=read, judge=gate, always=True)

@@ -8,6 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     DRILLS,
     SKEW,
@@ -23,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     span,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, NAMES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import passed
 
 GATE = "restored"
@@ -97,3 +100,20 @@ def _uncounted(drills: Sequence[Fact], now: datetime) -> str:
     last = drills[-1]
     why = "is from the future" if last.time > now + SKEW else f"is signed by {last.by}" if last.by else "has no signature by a key of the policy"
     return f"; the pass at {moment(last.time)} does not count, because it {why}{'' if last.by else ' (see promotion_signer in the inventory)'}"
+
+
+def _read(setting: Setting) -> Restored:
+    by = frozenset(setting.get("by", setting.root.at("records").signers()))
+    limits = {key: limit for key in MEASURES if (limit := setting.period(key, None)) is not None}
+    return Restored(by, setting.period("max_age", MAX_AGE), limits)
+
+
+_FIELDS = {"by": NAMES, "max_age": DURATION, **dict.fromkeys(MEASURES, DURATION)}
+DEFINITION = Gate(
+    GATE,
+    schema={**mapping(_FIELDS), "x-expected": f"{{}} or a map of {', '.join(_FIELDS)}"},
+    read=_read,
+    needs=lambda _: [DRILLS],
+    judge=gate,
+    awaited=("not_restored", "drill_too_old", "drill_failed", "objective_missed"),
+)

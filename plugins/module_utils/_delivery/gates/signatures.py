@@ -7,6 +7,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, whole
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_quorum
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     SIGNATURES,
     Candidate,
@@ -18,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     short,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import NAMES
 
 GATE = "signatures"
 
@@ -41,3 +44,13 @@ def gate(part: Signatures, candidate: Candidate, facts: Facts, now: datetime) ->
     others = [signature.problem or f"{signature.signer} is not one of the required keys" for signature in facts.signatures if signature.signer not in good]
     found = f"; not counted: {'; '.join(dict.fromkeys(others))}" if others else ""
     return deny(GATE, "signature_missing", f"{count} by {names(part.by)}{found}")
+
+
+DEFINITION = Gate(
+    GATE,
+    schema=mapping({"by": NAMES, "quorum": whole(1, 100)}),
+    check=check_quorum,
+    read=lambda setting: Signatures(setting.signers(), setting.get("quorum", 1)),
+    judge=gate,
+    awaited=("signature_missing",),
+)

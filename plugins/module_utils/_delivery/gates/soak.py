@@ -13,6 +13,7 @@ from datetime import UTC, datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span, covered
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import verified
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting, check_upstream, duration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     RELEASES,
@@ -31,6 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     span,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
 
 GATE, ASLEEP, END_UNKNOWN = "soak", "asleep", "end_unknown"
@@ -136,3 +138,19 @@ def _replaced(part: Soak, candidate: Candidate, facts: Facts, since: datetime, r
         "promote that version, or deploy this one again"
     )
     return deny(GATE, "replaced", reason)
+
+
+def _read(setting: Setting) -> Soak:
+    """Without the gate ``verified``, the verification of any key starts the time."""
+    return Soak(duration(setting.value), verified.DEFINITION.read(verified.DEFINITION.setting(setting)))
+
+
+DEFINITION = Gate(
+    GATE,
+    schema=DURATION,
+    check=check_upstream,
+    read=_read,
+    judge=gate,
+    awaited=("not_verified", "not_running", END_UNKNOWN),
+    passed_before=("not_verified", "not_running", "soaking", ASLEEP, END_UNKNOWN, "replaced"),
+)

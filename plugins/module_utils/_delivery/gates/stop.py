@@ -5,9 +5,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import UTC, datetime
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Verdict, allow, deny, moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import MOMENT, NAME, REASON
 
 GATE = "stop"
 
@@ -24,3 +27,19 @@ def gate(part: Stop | None, candidate: Candidate, facts: Facts, now: datetime) -
     if part is None or now < part.since:
         return allow(GATE, "not stopped" if part is None else f"will be stopped at {moment(part.since)} by {part.by}: {part.reason}")
     return deny(GATE, "stopped", f"{candidate.environment} has been stopped since {moment(part.since)} by {part.by}: {part.reason}")
+
+
+def _read(setting: Setting) -> Stop | None:
+    data = setting.value
+    return Stop(data["reason"], data["by"], datetime.fromisoformat(data["since"]).astimezone(UTC)) if data else None
+
+
+DEFINITION = Gate(
+    GATE,
+    schema=mapping({"reason": REASON, "by": NAME, "since": MOMENT}, ("reason", "by", "since")),
+    check=lambda setting: setting.at("since").check_with(datetime.fromisoformat),
+    read=_read,
+    judge=gate,
+    always=True,
+    top=True,
+)

@@ -7,6 +7,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     RELEASES,
@@ -20,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     short,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import NAMES
 
 GATE = "upstream"
 
@@ -38,13 +41,8 @@ def gate(part: Upstream, candidate: Candidate, facts: Facts, now: datetime) -> V
         return deny(GATE, "wrong_upstream", f"{given}, but {candidate.environment} accepts promotions from {part.environment or 'no other environment'}")
     if not part.environment:
         return allow(GATE, f"{candidate.environment} is the first environment")
-    running, stay = facts.releases.get(part.environment), facts.stays.get(candidate.digest)
-    version = f" as {running.version}" if running and running.digest == candidate.digest else ""
-    if stay and stay.since and stay.since <= now + SKEW:
-        when = f"since {moment(stay.since)}" if stay.until is None else f"until {moment(stay.until)}{'' if stay.gone else ', at least'}"
-        return allow(GATE, f"{'runs' if stay.goes_on else 'ran'} in {part.environment}{version} {when}")
-    if running and version and stay is None:
-        return allow(GATE, f"runs in {part.environment}{version} since {moment(running.since)}")
+    if seen := _seen(part.environment, candidate.digest, facts, now):
+        return allow(GATE, seen)
     found = [fact for type_ in ("deployed", "promoted") for fact in facts.of(type_, candidate.digest, {part.environment})]
     found = [fact for fact in found if fact.by in part.by and fact.time <= now + SKEW]
     if found:
@@ -53,3 +51,28 @@ def gate(part: Upstream, candidate: Candidate, facts: Facts, now: datetime) -> V
     if why := facts.why_unknown(FACTS, candidate.digest) or facts.why_unknown(RELEASES, part.environment):
         return unknown(GATE, f"whether {short(candidate.digest)} was in {part.environment}", why)
     return deny(GATE, "skipped", f"{short(candidate.digest)} has never been in {part.environment}: promote it there first")
+
+
+def _seen(environment: str, digest: str, facts: Facts, now: datetime) -> str:
+    """Say when a digest has run there, by its stay or by the running release; empty if neither tells."""
+    running, stay = facts.releases.get(environment), facts.stays.get(digest)
+    version = f" as {running.version}" if running and running.digest == digest else ""
+    if stay is None:
+        return f"runs in {environment}{version} since {moment(running.since)}" if running and version else ""
+    if stay.since is None or stay.since > now + SKEW:
+        return ""
+    if stay.until is None:
+        return f"runs in {environment}{version} since {moment(stay.since)}"
+    return f"ran in {environment}{version} until {moment(stay.until)}{'' if stay.gone else ', at least'}"
+
+
+DEFINITION = Gate(
+    GATE,
+    schema=mapping({"by": NAMES}),
+    check=check_upstream,
+    read=lambda setting: Upstream(setting.root.get("from", ""), setting.signers()),
+    judge=gate,
+    awaited=("skipped",),
+    passed_before=("skipped",),
+    always=True,
+)

@@ -7,6 +7,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     SKEW,
@@ -23,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     span,
     unknown,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, NAMES
 
 GATE = "verified"
 
@@ -80,3 +83,14 @@ def judge(part: Verified, found: Standing, digest: str, now: datetime, name: str
     if part.max_age is not None and now - found.last.time > part.max_age:
         return deny(name, "too_old", f"last verified {when}, {span(now - found.last.time)} ago; the limit is {exact(part.max_age)}")
     return allow(name, f"verified {when}")
+
+
+DEFINITION = Gate(
+    GATE,
+    schema={**mapping({"by": NAMES, "max_age": DURATION}), "x-expected": "{} or a map of by and max_age"},
+    check=check_upstream,
+    read=lambda setting: Verified(setting.root.get("from", ""), setting.signers(), setting.period("max_age", None)),
+    judge=gate,
+    awaited=("not_verified",),
+    passed_before=("not_verified", "too_old"),  # a failed verification also stops a rollback
+)

@@ -4,12 +4,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, text
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import release
-from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import Kind, Scheme, Tag
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions.calver import DEFAULT, read_format
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import KINDS, Kind, Scheme, Tag
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, soak, verified
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     RELEASES,
@@ -25,9 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     short,
     unknown,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.rejected import Rejected
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.soak import Soak
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import choices
 
 GATE = "versions"
 
@@ -38,9 +41,9 @@ class Versions:
 
     scheme: Scheme
     accept: tuple[Kind, ...]
-    rejected: Rejected
-    verified: Verified | None = None
-    soak: Soak | None = None
+    rejected: rejected.Rejected
+    verified: verified.Verified | None
+    soak: soak.Soak | None
 
 
 def gate(part: Versions, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
@@ -98,3 +101,22 @@ def recorded(candidate: Candidate, facts: Facts, now: datetime) -> Fact | None:
     """Return the newest record of the candidate's digest in its environment."""
     found = [fact for fact in facts.of("promoted", candidate.digest, {candidate.environment}) if fact.time <= now + SKEW]
     return found[-1] if found else None
+
+
+def _check(setting: Setting) -> Iterator[Problem]:
+    if setting.get("scheme") == "calver":
+        yield from setting.at("format").check_with(read_format)
+    elif setting.at("format").given:
+        yield setting.at("format").wrong_key("is for calendar versions", "write scheme: calver")
+
+
+def _read(setting: Setting) -> Versions:
+    scheme = Scheme(read_format(setting.get("format", DEFAULT)) if setting.get("scheme") == "calver" else None)
+    accept = tuple(kind for kind in KINDS if kind in setting.get("accept", KINDS))
+    rejections = rejected.read(rejected.DEFINITION.setting(setting))
+    return Versions(scheme, accept, rejections, verified.DEFINITION.part(setting), soak.DEFINITION.part(setting))
+
+
+_FORMAT = text("a format of calendar versions, for example YYYY.0M.MICRO", minLength=1)
+_SCHEMA = mapping({"scheme": {"enum": ["semver", "calver"]}, "format": _FORMAT, "accept": choices(KINDS)})
+DEFINITION = Gate(GATE, schema=_SCHEMA, check=_check, read=_read, judge=gate, always=True, top=True)

@@ -13,7 +13,8 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Fact, Facts, Release
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import passed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.soak import Soak
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified, passed
 
 
 @dataclass(frozen=True)
@@ -26,7 +27,8 @@ class Signed:
 
 def verifiers(policy: Policy) -> frozenset[str]:
     """Return the signers that may choose a description."""
-    part = policy.verified or (policy.soak.verified if policy.soak else policy.upstream)
+    soak = policy.part(Soak)
+    part = policy.part(Verified) or (soak.verified if soak else policy.upstream)
     return part.by
 
 

@@ -14,7 +14,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions.ta
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, RELEASES, SIGNATURES, TAGS, Candidate, Facts, Release, Stay
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    FACTS,
+    RELEASES,
+    RUNNING_SCANS,
+    SIGNATURES,
+    TAGS,
+    Candidate,
+    Facts,
+    Release,
+    Stay,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import environments, statements, stays
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment
@@ -107,7 +117,7 @@ def _stay(digest: str, notices: Sequence[Notice], facts: Sequence[Fact], upstrea
 def _compared(candidate: Candidate, policy: Policy, releases: Mapping[str, Release], read: Collection[str]) -> str:
     """Return the running digest if a gate needs its scans, and they were not read yet."""
     running = releases.get(candidate.environment)
-    wanted = policy.attestations and not candidate.rollback and any(required.compares for required in policy.attestations.required)
+    wanted = policy.needs(RUNNING_SCANS) and not candidate.rollback
     return running.digest if wanted and running and running.digest not in (candidate.digest, *read) else ""
 
 

@@ -150,7 +150,7 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     differs = _differences(request, held.plan, today, here) if held else ()
     since = differs if request.saved else ()
     plan = held.plan if held and not differs else today  # the approvals are for its hash
-    drilled = _drilled(request, plan, here, trust) if policy.restored else Facts()
+    drilled = _drilled(request, plan, here, trust) if policy.needs(DRILLS) else Facts()
     judged = [_judge(request, change, plan, policy, list(looked.values()), drilled, trust, connect, now) for change in plan.changes]
     effects = request.carry(plan.changes) if request.carry else ()
     verdicts = [*((one.service, verdict) for one in judged for verdict in one.verdicts), *_refused(plan, since, effects)]

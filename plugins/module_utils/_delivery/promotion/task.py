@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Registries, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
     audit,
     carry,
@@ -61,7 +62,7 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         # The dry run of a rollout that has begun only undoes its steps.
         shown = partial(report.lines, prepared, saved, commits, () if request.rolling_out else request.manifests)
         ambiguous = any(one is not request.kept and waiting.is_of(one.saved.plan, saved.plan.changes[0].version, "") for one in entries)
-        run = steps.Run(started, policy.load(request.policy).approvals, bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
+        run = steps.Run(started, policy.load(request.policy).part(Approvals), bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
         end = [] if prepared.stands or prepared.outcome == "allow" else steps.lines(saved, prepared.next_time, prepared.forecast, run)
         prepared = replace(prepared, lines=(*shown(whole=True), *end))
         # Ansible shows the differences of a dry run itself.

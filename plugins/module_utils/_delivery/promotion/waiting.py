@@ -17,26 +17,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions im
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import Scheme
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import refusals
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Document, Store
 
 GROUP = "plans"
-AWAITED = (
-    "not_built",
-    "skipped",
-    "not_verified",
-    "not_running",
-    "end_unknown",
-    "signature_missing",
-    "missing",
-    "quorum",
-    "not_restored",
-    "drill_too_old",
-    "drill_failed",
-    "objective_missed",
-)
+AWAITED = ("not_built", *(code for gate in GATES for code in gate.awaited))
 """Codes of denials that end when another job or a person has done their part."""
 NO_ANSWER = ("unknown", refusals.UNREACHABLE, refusals.RATE_LIMITED)
 """Codes of denials because something could not be read."""

@@ -60,7 +60,7 @@ def policy(text: str = POLICY, **changes: str) -> Policy:
     assert document is not None
     assert [str(problem) for problem in problems] == []
     keys = document.data["keys"]
-    return _policy(document.data, keys, keys)
+    return _policy(document, keys, keys, {})
 
 
 def edited(old: str, new: str) -> Policy:

@@ -9,8 +9,10 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import _digest, check_text, load
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import POLICY
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import POLICY, _digest, check_text, load
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from jsonschema import Draft202012Validator
@@ -66,12 +68,13 @@ def test_it_is_read(folder: Path) -> None:
     found = load(write(folder, TEXT))
     assert (found.environment, found.upstream_name) == ("prod", "stage")
     assert found.keys == {name: str(folder / f"{name}.pub") for name in ("ci", "alice", "bob")}
-    assert found.verified is not None
-    assert found.verified.by == {"ci"}
-    assert found.approvals is not None
-    assert found.approvals.people == {"alice", "bob"}
-    assert found.attestations is not None
-    assert found.attestations.required[0].by == {"ci", "alice", "bob"}
+    verified, approvals, attestations = found.part(Verified), found.part(Approvals), found.part(Attestations)
+    assert verified is not None
+    assert verified.by == {"ci"}
+    assert approvals is not None
+    assert approvals.people == {"alice", "bob"}
+    assert attestations is not None
+    assert attestations.required[0].by == {"ci", "alice", "bob"}
     assert re.fullmatch("sha256:[0-9a-f]{64}", found.digest)
 
 
@@ -82,7 +85,9 @@ def test_an_invisible_character_gives_a_warning(folder: Path) -> None:
 
 def test_without_gates_there_are_few(folder: Path) -> None:
     found = load(write(folder, "environment: dev\nkeys: {ci: ci.pub}\ngates: {}\n"))
-    assert [found.verified, found.soak, found.windows, found.approvals, found.signatures, found.attestations, found.stop] == [None] * 7
+    parts = {gate.name: part for gate, part in found.parts.items()}
+    assert list(parts) == ["stop", "rejected", "upstream", "versions"]
+    assert parts["stop"] is None
     assert found.bypass.people == frozenset()
 
 

@@ -34,7 +34,7 @@ def part(rule: str) -> attestations.Attestations:
     document, problems = check_text(f"environment: prod\nkeys: {{ci: a, eve: b}}\ngates:\n  attestations:\n    - {{{rule}}}\n", "policy.yml")
     assert document is not None
     assert problems == []
-    found = _policy(document.data, document.data["keys"], document.data["keys"]).attestations
+    found = _policy(document, document.data["keys"], document.data["keys"], {}).part(attestations.Attestations)
     assert found is not None
     return found
 
@@ -248,8 +248,9 @@ def test_openvex_files_are_part_of_the_policy(tmp_path: Path) -> None:
     for status in ("fixed", "affected"):
         (tmp_path / "vex.json").write_text(json.dumps(document({"status": status})))
         policy = load(tmp_path / "policy.yml")
-        assert policy.attestations
-        outcomes[policy.digest] = attestations.gate(policy.attestations, CANDIDATE, Facts((scan(flaw()),)), NOW).outcome
+        asked = policy.part(attestations.Attestations)
+        assert asked
+        outcomes[policy.digest] = attestations.gate(asked, CANDIDATE, Facts((scan(flaw()),)), NOW).outcome
     assert list(outcomes.values()) == ["allow", "deny"]
 
 

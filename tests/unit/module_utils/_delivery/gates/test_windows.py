@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.schedule import openings, zones
 from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.openings import Window, look
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.meaning import window
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.windows import window
 
 BERLIN = "Europe/Berlin"
 MINUTE = timedelta(minutes=1)

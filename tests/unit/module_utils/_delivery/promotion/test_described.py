@@ -74,9 +74,9 @@ def test_only_the_time_with_a_description_counts_for_it(rules, seed):
     for description in ("A", "B", "C", ""):
         counted = described.about(rules, facts, DIGEST, description)
         runs = "".join(each if each == description else " " for each in hours).split()
-        assert (verified.gate(rules.verified, CANDIDATE, counted, at(len(hours))).outcome == "allow") == bool(runs)
+        assert (verified.gate(rules.part(verified.Verified), CANDIDATE, counted, at(len(hours))).outcome == "allow") == bool(runs)
         wanted = "allow" if runs and len(runs[-1]) >= 3 else "defer" if hours[-1] == description else "deny"
-        assert soak.gate(rules.soak, CANDIDATE, counted, at(len(hours))).outcome == wanted, (hours, description)
+        assert soak.gate(rules.part(soak.Soak), CANDIDATE, counted, at(len(hours))).outcome == wanted, (hours, description)
 
 
 @pytest.mark.parametrize(
@@ -84,13 +84,13 @@ def test_only_the_time_with_a_description_counts_for_it(rules, seed):
     [([checked(1, "")], "", "ok"), ([checked(1, "")], "A", "not_verified"), ([checked(1, "A"), checked(2, "B", passed=False)], "A", "verification_failed")],
 )
 def test_statements_without_a_description_and_failures(rules, facts, description, code):
-    assert verified.gate(rules.verified, CANDIDATE, described.about(rules, Facts(tuple(facts)), DIGEST, description), at(3)).code == code
+    assert verified.gate(rules.part(verified.Verified), CANDIDATE, described.about(rules, Facts(tuple(facts)), DIGEST, description), at(3)).code == code
 
 
 def test_a_return_to_another_description_ends_the_soak_without_a_verification(rules):
     back = Fact("running", DIGEST, "stage", at(2), "stage", {"description": "A"}, "running")
     facts = Facts((checked(0, "A"), checked(1, "B"), back), stays={DIGEST: Stay(START)})
-    assert soak.gate(rules.soak, CANDIDATE, described.about(rules, facts, DIGEST, "B"), at(9)).code == "replaced"
+    assert soak.gate(rules.part(soak.Soak), CANDIDATE, described.about(rules, facts, DIGEST, "B"), at(9)).code == "replaced"
 
 
 def packed(*paths, **more):
