@@ -16,6 +16,7 @@ from functools import cache, partial
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -177,7 +178,7 @@ class Marks:
         self.done.append(f"{self.image} {'has left' if gone else 'is leaving'} {self.environment}")
 
     def _sign(self, key: Signer, course: Course, since: datetime | None, order: int = 0) -> None:
-        fields = {"environment": self.environment, "order": order or self._next(), "release": course.release, "since": since and timestamps.text(since)}
+        fields = {"environment": self.environment, "order": order or self._next(), "release": course.release, "since": since and stamp(since)}
         fields["description"] = course.descriptions.get(self.image)
         subject = self._at[0].manifest(self._at[1], self._digest).descriptor
         said = statements.predicate(CLAIM, fields, key.name, self.now)

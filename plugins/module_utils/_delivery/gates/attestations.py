@@ -15,6 +15,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, text
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, scans, vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
@@ -28,7 +29,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    exact,
     moment,
     names,
     short,

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import periods
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -19,12 +20,6 @@ if TYPE_CHECKING:
 
 Part = TypeVar("Part")
 Default = TypeVar("Default")
-_UNITS = {"s": "seconds", "m": "minutes", "h": "hours", "d": "days", "w": "weeks"}
-
-
-def duration(text: str) -> timedelta:
-    text = text.strip()
-    return timedelta(**{_UNITS[text[-1]]: int(text[:-1])})
 
 
 @dataclass(frozen=True, eq=False)
@@ -99,7 +94,7 @@ class Setting:
         return frozenset(self.get(key, self.keys))
 
     def period(self, key: str, default: Default) -> timedelta | Default:
-        return duration(self.get(key)) if self.at(key).given else default
+        return periods.period(self.get(key)) if self.at(key).given else default
 
     def wrong_key(self, message: str, hint: str = "") -> Problem:
         return self.document.at_key(self.path, message, hint)

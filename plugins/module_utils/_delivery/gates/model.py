@@ -8,11 +8,12 @@ A gate is a pure function of a part of the policy, a candidate, the facts and th
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Any, Literal, Protocol
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 
 Outcome = Literal["allow", "deny", "defer"]
 
@@ -96,10 +97,6 @@ class Stay:
     gone: bool = False
     seen: datetime = LONG_AGO
 
-    @property
-    def goes_on(self) -> bool:
-        return self.since is not None and self.until is None
-
 
 @dataclass(frozen=True)
 class Facts:
@@ -172,17 +169,8 @@ def moment(time: datetime) -> str:
 
 def span(time: timedelta) -> str:
     """Format a duration for people, rounded down to the minute unless it is shorter: ``2 d 3 h``, ``5 min``, ``12 s``."""
-    if 1 <= time.total_seconds() < 60:
-        return f"{time.seconds} s"
-    minutes = int(time.total_seconds()) // 60
-    parts = ((minutes // 1440, "d"), (minutes // 60 % 24, "h"), (minutes % 60, "min"))
-    return " ".join(f"{count} {unit}" for count, unit in parts if count) or "0 min"
-
-
-def exact(time: timedelta) -> str:
-    """Format a limit or a measured duration, rounded up to the second, so that one above a limit never reads like the limit: ``1 min 5 s``."""
-    minutes, seconds = divmod(math.ceil(time.total_seconds()), 60)
-    return " ".join(filter(None, (span(timedelta(minutes=minutes)) if minutes else "", f"{seconds} s" if seconds else ""))) or "0 s"
+    seconds = int(time.total_seconds())
+    return duration(seconds if seconds < 60 else seconds - seconds % 60) if seconds else "0 min"
 
 
 def short(digest: str) -> str:

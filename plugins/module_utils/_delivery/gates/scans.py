@@ -13,7 +13,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import Finding, rank, spelled
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
@@ -24,7 +26,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Candidate,
     Fact,
     Facts,
-    exact,
     moment,
     short,
 )
@@ -110,7 +111,7 @@ class Comparison:
     def fixes(self, found: Iterable[Finding]) -> list[dict[str, str]]:
         """Return the start of each finding's grace. The record of the promotion keeps it, so that the next digest does not start it again."""
         starts = {(one.id, one.package): start for one in found if one.mendable and (start := self._start(one))}
-        return [{"id": name, "package": package, "seen": f"{start:%Y-%m-%dT%H:%M:%SZ}"} for (name, package), start in sorted(starts.items())]
+        return [{"id": name, "package": package, "seen": stamp(start)} for (name, package), start in sorted(starts.items())]
 
     def _learn(self, fact: Fact) -> None:
         """Add a scan. A digest never changes, so a finding stays in it even if a later database has lost the advisory."""

@@ -6,9 +6,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import periods
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema, text
 
-DURATION = text("a length of time: a whole number and s, m, h, d or w, for example 30s, 90m, 24h or 7d", pattern=r"^[1-9][0-9]{0,3}[smhdw]$")
+_LENGTH = "a length of time: a whole number and s, m, h, d or w, for example 30s, 90m, 24h or 7d"
+DURATION = text(_LENGTH, pattern=periods.PATTERN)
 DATE = text("a date, for example 2026-12-24", pattern=r"^[0-9]{4}-[0-9]{2}-[0-9]{2}$")
 MOMENT = text(
     "a moment with its offset from UTC, for example 2026-12-24T12:00:00Z",

@@ -12,8 +12,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span, covered
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact, period
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting, check_upstream, duration
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     RELEASES,
@@ -25,7 +26,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     allow,
     defer,
     deny,
-    exact,
     moment,
     names,
     short,
@@ -142,7 +142,7 @@ def _replaced(part: Soak, candidate: Candidate, facts: Facts, since: datetime, r
 
 def _read(setting: Setting) -> Soak:
     """Without the gate ``verified``, the verification of any key starts the time."""
-    return Soak(duration(setting.value), verified.DEFINITION.read(verified.DEFINITION.setting(setting)))
+    return Soak(period(setting.value), verified.DEFINITION.read(verified.DEFINITION.setting(setting)))
 
 
 DEFINITION = Gate(

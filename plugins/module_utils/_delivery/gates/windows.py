@@ -13,10 +13,11 @@ from zoneinfo import ZoneInfo
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, text
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import period
 from ansible_collections.slipway.platform.plugins.module_utils._base.schedule import cron, openings, recurrence
 from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.openings import Dates, Starts, Weekly, Window, look
 from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.zones import zone
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting, duration
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Verdict, allow, defer, deny, moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DATE, DAY, DURATION, LOCAL, NAME, TIME, list_of
 
@@ -66,9 +67,9 @@ def _times(data: Mapping[str, Any], where: ZoneInfo) -> Weekly | Dates | Starts:
             raise InvalidInput(f"ends on {last} before it begins on {first}")
         return Dates(first, last)
     if "cron" in data:
-        return Starts(cron.parse(data["cron"]), duration(data["duration"]))
+        return Starts(cron.parse(data["cron"]), period(data["duration"]))
     if "rrule" in data:
-        return Starts(recurrence.parse(data["rrule"], datetime.fromisoformat(data["start"]), where), duration(data["duration"]))
+        return Starts(recurrence.parse(data["rrule"], datetime.fromisoformat(data["start"]), where), period(data["duration"]))
     start, end = openings.minutes(data.get("from", "00:00")), openings.minutes(data.get("to", "24:00"))
     if start == end or start == 1440:
         raise InvalidInput("begins when it ends; leave out from and to for whole days")

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Release, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger
@@ -121,9 +122,9 @@ def of_service(records: Verified, service: str) -> tuple[Fact, ...]:
 
 def _recorded(records: Verified, service: str) -> list[tuple[str, str, str]]:
     """Return (time, digest, version), oldest first."""
-    return [(timestamps.text(fact.time), fact.digest, str(fact.predicate["after"].get("version", ""))) for fact in of_service(records, service)]
+    return [(stamp(fact.time), fact.digest, str(fact.predicate["after"].get("version", ""))) for fact in of_service(records, service)]
 
 
 def _stated(facts: Iterable[Fact], environment: str) -> list[tuple[str, str, str]]:
     found = (fact for fact in facts if fact.type in RUNS and fact.environment == environment)
-    return [(timestamps.text(fact.time), fact.digest, str((fact.predicate.get("after") or {}).get("version", ""))) for fact in found]
+    return [(stamp(fact.time), fact.digest, str((fact.predicate.get("after") or {}).get("version", ""))) for fact in found]

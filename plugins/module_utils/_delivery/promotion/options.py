@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
@@ -297,7 +297,7 @@ def approvals(planned: plan.Plan, environment: str, hours: int, by: str, now: da
     if same_person(by, planned.requester):
         raise InvalidInput(f"{planned.requester} requested this promotion, so an approval by {by} would not count: somebody else has to approve it")
     try:
-        expires = timestamps.text(now + timedelta(hours=hours))
+        expires = stamp(now + timedelta(hours=hours))
     except OverflowError:
         raise InvalidInput(f"hours is {hours}: the approval would expire after the year 9999") from None
     fields = {"environment": environment, "plan": planned.hash, "expires": expires}

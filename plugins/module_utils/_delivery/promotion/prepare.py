@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
@@ -162,7 +163,7 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
         return _recorded(request.begun)
     worst = outcome([verdict for _, verdict in verdicts])
     told = [_verdict(service, verdict) for service, verdict in verdicts]
-    saved = Saved(plan, timestamps.text(now), worst, told, [approval for one in judged for approval in one.approvals], effects, request.commit)
+    saved = Saved(plan, stamp(now), worst, told, [approval for one in judged for approval in one.approvals], effects, request.commit)
     next_time, said = _forecast(judged, worst)
     ignored = tuple(text for one in judged for text in one.ignored)
     made = Prepared(document(saved), plan.hash, worst, next_time, said, since, False, ignored, _images(plan), _references(plan), _releases(plan), stands)
@@ -204,7 +205,7 @@ def _unbuilt(request: Request, plan: Plan, now: datetime) -> Prepared:
     found: Outcome = "deny" if late else "defer"
     code, more = ("never_built", f"; the promotion has waited since {moment(created)}, and ends") if late else ("not_built", "")
     told = [_verdict(one.service, Verdict("build", found, code, _not_built(one.source, plan.upstream) + more)) for one in plan.changes if not one.digest]
-    saved = Saved(plan, timestamps.text(created), found, told, commit=request.commit)
+    saved = Saved(plan, stamp(created), found, told, commit=request.commit)
     return Prepared(document(saved), plan.hash, found, "", "" if late else "try again after the build", (), False, (), (), {}, {}, built=False)
 
 
@@ -330,7 +331,7 @@ def _judge(
 
     found = gather(candidate, [ImageRepository(connect(host), name) for host, name in places], looked, trust, policy, needed)
     approvals = tuple(
-        {"service": change.service, "by": fact.by, "time": timestamps.text(fact.time), "expires": fact.predicate.get("expires"), "reference": fact.reference}
+        {"service": change.service, "by": fact.by, "time": stamp(fact.time), "expires": fact.predicate.get("expires"), "reference": fact.reference}
         for fact in sorted(found.facts.of("approved", change.digest, {plan.environment}), key=lambda fact: (fact.time, fact.by))
         if fact.predicate.get("plan") == plan.hash
     )
@@ -348,7 +349,7 @@ def _forecast(judged: Sequence[_Judged], worst: Outcome) -> tuple[str, str]:
     times = [one.forecast.time for one in judged if one.forecast.time is not None]
     if never:
         return "", f"waiting does not open every gate: {'; '.join(never)}"
-    return timestamps.text(max(times)), f"try again at {moment(max(times))}"
+    return stamp(max(times)), f"try again at {moment(max(times))}"
 
 
 def _recorded(saved: Saved) -> Prepared:
@@ -356,7 +357,7 @@ def _recorded(saved: Saved) -> Prepared:
 
 
 def _verdict(service: str, verdict: Verdict) -> dict[str, Any]:
-    next_time = timestamps.text(verdict.next_time) if verdict.next_time else ""
+    next_time = stamp(verdict.next_time) if verdict.next_time else ""
     told = {"service": service, "gate": verdict.gate, "outcome": verdict.outcome, "code": verdict.code, "reason": verdict.reason, "next_time": next_time}
     return {**told, "fixes": list(verdict.fixes)} if verdict.fixes else told
 

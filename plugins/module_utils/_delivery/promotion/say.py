@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.ecr import is_ecr
@@ -81,9 +82,9 @@ def _say(one: StatementSpec, image: Reference, predicate: Mapping[str, Any], sig
     before = None if one.type in _ALWAYS_NEWS and not one.once else _said_before(connect, image, str(subject.digest), one.type, predicate, signer)
     if before and one.type == "rejected" and _is_lifted(before, connect, image):
         # Within the same second, it would be the very statement that was lifted.
-        predicate, before = {**predicate, "time": max(predicate["time"], timestamps.text(before.time + timedelta(seconds=1)))}, None
+        predicate, before = {**predicate, "time": max(predicate["time"], stamp(before.time + timedelta(seconds=1)))}, None
     if before:
-        return Said(one.type, one.image, str(subject.digest), before.reference, timestamps.text(before.time), False)
+        return Said(one.type, one.image, str(subject.digest), before.reference, stamp(before.time), False)
     where = ""
     if not check_mode:
         statement = Statement(statements.predicate_type(one.type), (Subject(image.repository, subject.digest),), predicate)

@@ -10,7 +10,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import stored, timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base import stored
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Document, Store
 
@@ -46,7 +47,7 @@ def record(store: Store | None, applied: Settings, author: str, now: datetime, c
     document = store.get(GROUP, _NAME) if store else None
     before = _open(document)
     change = _change(before["settings"], applied)
-    runs = [*before["runs"], {"author": author, "time": timestamps.text(now), "change": change}][-_RUNS_KEPT:] if change else before["runs"]
+    runs = [*before["runs"], {"author": author, "time": stamp(now), "change": change}][-_RUNS_KEPT:] if change else before["runs"]
     if change and store and not check_mode:
         value = {stored.FIELD: FORMAT.version, "settings": {**before["settings"], **applied}, "runs": runs}
         store.write(GROUP, _NAME, json.dumps(value, indent=1, sort_keys=True).encode(), document)

@@ -15,6 +15,7 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored, timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import LONG_AGO
@@ -107,8 +108,8 @@ def predicate(name: str, fields: Mapping[str, Any], by: str, time: datetime) -> 
         if kind == "text" and not value[field].strip():
             raise InvalidInput(f"{field!r} of a statement {name!r} is blank, so it would not count")
         if kind == "moment":
-            value[field] = timestamps.text(timestamps.parse(value[field]))
-    return {**value, "by": by, "time": timestamps.text(time)}
+            value[field] = stamp(timestamps.parse(value[field]))
+    return {**value, "by": by, "time": stamp(time)}
 
 
 def facts(signed: Iterable[Signed]) -> tuple[Fact, ...]:

@@ -10,7 +10,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import table, timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base import table
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Finding, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
@@ -297,9 +298,7 @@ def _service(name: str, record: Intended | None, coming: Released | None, looked
         return Service(name, "", wanted, "", "", UNKNOWN, "its first version rolls out" if coming else "there is no record of it", tuple(pods))
     # In its last step, a rollout replaces the old version's Deployment.
     verdict, reason = _judge(record, looked, record.digest if coming and wanted == coming.intended.digest else wanted, pods, unknown)
-    return Service(
-        name, record.version, record.digest, timestamps.text(record.since), record.signer, verdict, reason, tuple(pods), record.author or record.signer
-    )
+    return Service(name, record.version, record.digest, stamp(record.since), record.signer, verdict, reason, tuple(pods), record.author or record.signer)
 
 
 def _health(live: Mapping[str, Any] | None, pods: Sequence[Mapping[str, Any]], now: datetime) -> tuple[str, str]:
@@ -314,7 +313,7 @@ def _rollout(name: str, coming: Released | None, told: Told) -> dict[str, Any]:
         return {}
     new, step = coming.intended, next((one for one in told.rollouts if one.get("service") == name), None)
     state = f"{step['weight']} % of its users get the new version, since {step['since']}: {step['reason']}" if step else "the rollout has not ended"
-    return {"version": new.version or short(new.digest), "digest": new.digest, "since": timestamps.text(new.since), "author": new.author, "state": state}
+    return {"version": new.version or short(new.digest), "digest": new.digest, "since": stamp(new.since), "author": new.author, "state": state}
 
 
 def _judge(record: Intended, looked: Environment, wanted: str, pods: Sequence[PodVerdict], unknown: str) -> tuple[str, str]:

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import say, statements
@@ -24,7 +24,7 @@ _REPEATED_AFTER = timedelta(hours=12)
 def ensure(image: Image, place: Reference, known: Database, signer: Signer, connect: Connect, now: datetime, check_mode: bool) -> bool:
     """Attach the statement ``scanned``, unless it is the image's newest already. Return whether it was missing."""
     fields: dict[str, object] = {"scanner": "grype", "findings": [each.stated for each in image.findings]}
-    fields |= {"database": timestamps.text(known.built), "sbom": image.sbom}
+    fields |= {"database": stamp(known.built), "sbom": image.sbom}
     fields |= {"unknown": image.reason} if image.reason else {}
     fields |= {"sample": True} if known.sample else {}
     place = place.with_digest(Digest.parse(image.digest))

@@ -14,8 +14,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, files, lock, timestamps
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, files, lock
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError, Unreachable, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -74,13 +74,13 @@ def image_scan(params: dict[str, Any], check_mode: bool, progress: Progress) -> 
             known = database.ensure(origin, program, home, scratch, ticker, now, params["sample"])
         except Unreachable as error:
             # Nothing is signed, so earlier scans count until they are too old.
-            return _told(params, Result(False, timestamps.text(now), "", [_unknown(params, each, error.message) for each in targets], []), check_mode, progress)
+            return _told(params, Result(False, stamp(now), "", [_unknown(params, each, error.message) for each in targets], []), check_mode, progress)
         run, images = _Run(params, check_mode, key, registries, known, scratch, ticker), []
         for number, target in enumerate(targets, 1):
             progress(Passing(f"scanning {target.name.partition('@')[0]} ({number} of {len(targets)})"))
             images.append(_scan(run, target, utc_now()))
     warnings = list(filter(None, [known.warning, _NO_KEY if key is None else "" if any(params["registries"]) else _NO_REGISTRY]))
-    result = _told(params, Result(run.changed, timestamps.text(now), timestamps.text(known.built), images, warnings, known.sample), check_mode, progress)
+    result = _told(params, Result(run.changed, stamp(now), stamp(known.built), images, warnings, known.sample), check_mode, progress)
     if run.unsigned:
         raise run.unsigned[0]
     return result

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import task
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import evaluate
@@ -54,7 +54,7 @@ class Stage:
 
     def _date(self, _api, path, live):
         if "/secrets/release-" in path:
-            live["metadata"]["creationTimestamp"] = self._created.setdefault(live["metadata"]["uid"], timestamps.text(self.now))
+            live["metadata"]["creationTimestamp"] = self._created.setdefault(live["metadata"]["uid"], stamp(self.now))
 
     def image(self, name, number):
         return f"{self.fake.host}/{name}@{self.digests[name, number]}"

@@ -100,7 +100,7 @@ def test_without_gates_there_are_few(folder: Path) -> None:
         ("soak: 24h", "soak: 24", "policy.yml:10:9: gates.soak: `24` is not a length of time: a whole number and s, m, h, d or w"),
         ("soak: 24h", 'soak: "24h\\n"', "policy.yml:10:9: gates.soak: `24h\\n` is not a length of time"),
         ("environment: prod", 'environment: "prod\\n"', "policy.yml:1:14: environment: `prod\\n` is not the name of an environment"),
-        ("soak: 24h", "soak: 1 day", "policy.yml:10:9: gates.soak: `1 day` is not a length of time: a whole number and s, m, h, d or w"),
+        ("soak: 24h", "soak: 1 month", "policy.yml:10:9: gates.soak: `1 month` is not a length of time: a whole number and s, m, h, d or w"),
         ("environment: prod", "enviroment: prod", "policy.yml:1:1: enviroment: unknown key; did you mean `environment`?"),
         ("from: stage", "from: prod", "policy.yml:2:7: from: is the environment itself"),
         ("from: stage\n", "", "policy.yml:8:3: gates.verified: needs the previous environment, and `from` is missing"),

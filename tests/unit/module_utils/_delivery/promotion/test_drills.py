@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import restored
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import drills
@@ -47,7 +47,7 @@ def release(prod: Prod) -> None:
 
 
 def outcome(prod: Prod, hours: float = 0, **more: Any) -> dict[str, Any]:
-    finished = timestamps.text(datetime.now(UTC) - timedelta(hours=hours))
+    finished = stamp(datetime.now(UTC) - timedelta(hours=hours))
     figures = {"rpo_seconds": 9.5, "files_rpo_seconds": None, "rto_seconds": 61}
     return {"environment": prod.name, "finished": finished, "passed": True, "parts": [PART], "problems": [], **figures, **more}
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, statements
@@ -28,7 +28,7 @@ START = datetime(2026, 11, 21, 12, tzinfo=UTC)
 
 
 def envelope(number: int, signer: KeyFile = CI, subject: str = "", **predicate: Any) -> bytes:
-    said: dict[str, Any] = {"environment": "prod", "by": "ci", "time": timestamps.text(START + timedelta(minutes=number)), "after": {"service": "hello"}}
+    said: dict[str, Any] = {"environment": "prod", "by": "ci", "time": stamp(START + timedelta(minutes=number)), "after": {"service": "hello"}}
     said |= {"plan": "sha256:1", "gates": [], "approvals": [], "before": {}} | predicate
     about = Subject("hello", Digest.of((subject or str(number)).encode()))
     return dsse.envelope(PAYLOAD_TYPE, encode(Statement(statements.predicate_type("promoted"), (about,), said)), signer)

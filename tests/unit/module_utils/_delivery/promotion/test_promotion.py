@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
@@ -91,7 +91,7 @@ class World:
         """Deployed and verified in stage two hours ago, signed by ci."""
         at, self.now = self.now, self.now - timedelta(hours=2)
         self.say(digest, "deployed", environment="stage", release="1")
-        self.say(digest, "running", environment="stage", order=1, release="1", since=timestamps.text(self.now))
+        self.say(digest, "running", environment="stage", order=1, release="1", since=stamp(self.now))
         self.say(digest, "verified", environment="stage", passed=True)
         self.now = at
         cosign.sign(self.connect(self.fake.host), "stage/hello", self.connect(self.fake.host).manifest("stage/hello", digest).descriptor, self.keys["ci"])
@@ -106,7 +106,7 @@ class World:
 
     def approve(self, digest: str, prepared: Prepared, *people: str) -> None:
         for person in people:
-            self.say(digest, "approved", by=person, environment="prod", plan=prepared.hash, expires=timestamps.text(self.now + timedelta(hours=8)))
+            self.say(digest, "approved", by=person, environment="prod", plan=prepared.hash, expires=stamp(self.now + timedelta(hours=8)))
 
     def carry(self, prepared: Prepared) -> None:
         """Imitate image_promote as far as a record can tell: put manifests, referrers and tags at the destination."""

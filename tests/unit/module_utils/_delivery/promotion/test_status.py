@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
@@ -207,7 +207,7 @@ def release(api: KubeApi, folder: Path, digest: str, author: str, restores: int 
     template = {"spec": {"containers": [{"name": "web", "image": f"x.io/prod/hello@{digest}"}]}}
     manifest = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "hello", "labels": labels}, "spec": {"template": template}}
     begun = history.begin(client, "hello", "hello", before, [manifest], restores, rollout, author)
-    created = timestamps.text(NOON - timedelta(minutes=60 - begun.number))
+    created = stamp(NOON - timedelta(minutes=60 - begun.number))
     api.objects[f"/api/v1/namespaces/hello/secrets/release-hello-v{begun.number}"]["metadata"]["creationTimestamp"] = created
     if fails:
         history.fail(client, "hello", "hello", begun, "it crashed")
@@ -271,7 +271,7 @@ def test_a_paused_rollout_is_shown_and_its_pods_are_intended(api: KubeApi, tmp_p
 
 
 def ended(seconds: int, restarts: int, reason: str = "Error") -> dict[str, Any]:
-    last = {"exitCode": 1, "reason": reason, "finishedAt": timestamps.text(NOON - timedelta(seconds=seconds))}
+    last = {"exitCode": 1, "reason": reason, "finishedAt": stamp(NOON - timedelta(seconds=seconds))}
     return {"state": {"running": {}}, "restartCount": restarts, "lastState": {"terminated": last}}
 
 
@@ -311,7 +311,7 @@ def further(api: KubeApi, kind: str, name: str, body: dict[str, Any], minutes: i
     worker = kind == "Deployment"
     labels = {"app.kubernetes.io/name": "hello", "applyset.kubernetes.io/part-of": part_of(), "app.kubernetes.io/component": "process" if worker else "cron"}
     labels["slipway.platform/process"] = "worker" if worker else "tidy"
-    metadata = {"name": name, "namespace": "hello", "labels": labels, "creationTimestamp": timestamps.text(NOON - timedelta(minutes=minutes))}
+    metadata = {"name": name, "namespace": "hello", "labels": labels, "creationTimestamp": stamp(NOON - timedelta(minutes=minutes))}
     version = {"Deployment": "apps/v1", "Pod": "v1"}.get(kind, "batch/v1")
     path = f"/{'api' if kind == 'Pod' else 'apis'}/{version}/namespaces/hello/{kind.lower()}s/{name}"
     api.put(path, {"apiVersion": version, "kind": kind, "metadata": metadata, **body})
