@@ -17,7 +17,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS
@@ -25,7 +25,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Entry, Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.parcel import Parcel
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.shared import state_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -176,7 +175,7 @@ class ReleaseState:
 def versions(manifests: Iterable[Object]) -> dict[str, Served]:
     """Return the version of each service in a release. The first container is the service."""
     return {
-        name: Served(each["spec"]["template"]["spec"]["containers"][0]["image"], (each["metadata"].get("labels") or {}).get(VERSION, ""))
+        name: Served(each["spec"]["template"]["spec"]["containers"][0]["image"], labels.of(each).get(labels.VERSION, ""))
         for name, each in deployments(manifests).items()
     }
 

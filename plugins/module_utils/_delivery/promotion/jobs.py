@@ -12,10 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import time
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, ready, schedule
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, JOB, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import running
 
-_KINDS = (BUILT_IN["batch", "v1", "CronJob"], BUILT_IN["batch", "v1", "Job"])
 _REASONS = {"DeadlineExceeded": "it took longer than timeoutSeconds", "BackoffLimitExceeded": "its command ended with an error"}
 
 
@@ -33,7 +33,7 @@ class Job:
 
 
 def read(client: Client, namespace: str, now: datetime) -> list[Job]:
-    cron_jobs, runs = (client.find(kind, namespace, labels="app.kubernetes.io/component=cron") for kind in _KINDS)
+    cron_jobs, runs = (client.find(kind, namespace, labels=f"{COMPONENT}=cron") for kind in (CRON_JOB, JOB))
     return [judge(each, [run for run in runs if _name(run) == _name(each)], now) for each in sorted(cron_jobs, key=_name) if parts.process_of(each)]
 
 

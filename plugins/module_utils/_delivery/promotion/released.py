@@ -8,13 +8,12 @@ from collections.abc import Container, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import LONG_AGO, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import running, way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.running import Intended
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
@@ -118,7 +117,7 @@ def _services(revision: Revision | None) -> dict[str, Released]:
 
 
 def _service(name: str, deployment: Object, revision: Revision) -> Released:
-    pod, version = deployment["spec"]["template"]["spec"], (deployment["metadata"].get("labels") or {}).get(VERSION, "")
+    pod, version = deployment["spec"]["template"]["spec"], labels.of(deployment).get(labels.VERSION, "")
     image = str(pod["containers"][0]["image"])
     digest, since = running.digest_of(image), timestamps.parse(revision.created) if revision.created else LONG_AGO
     wanted = Intended(name, version, digest, since, "", frozenset([digest]), running.containers_of(pod), revision.author)

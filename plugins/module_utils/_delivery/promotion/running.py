@@ -19,8 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 
@@ -126,7 +125,7 @@ def containers_of(template: Mapping[str, Any]) -> dict[str, str]:
 
 def templates(kubeconfig: Path, namespace: str) -> dict[str, dict[str, str]]:
     """Return the digest of each container in the pod templates of the Deployments, by service."""
-    found = Client(connect(kubeconfig)).find(BUILT_IN["apps", "v1", "Deployment"], namespace)
+    found = Client.open(kubeconfig).find(DEPLOYMENT, namespace)
     return {one["metadata"]["name"]: containers_of(one["spec"]["template"]["spec"]) for one in found}
 
 

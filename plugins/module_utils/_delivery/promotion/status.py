@@ -14,10 +14,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Finding, Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import environments, health, jobs, kept, plan, released, running
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
@@ -27,7 +26,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.d
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history, sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import NAMESPACE, Store
 
-_POD, _DEPLOYMENT = BUILT_IN["", "v1", "Pod"], BUILT_IN["apps", "v1", "Deployment"]
 _NEVER = "-"
 ASLEEP = sleep_record.ASLEEP
 UNJUDGED = "the policy has a mistake, so no signed record can be verified"
@@ -229,7 +227,7 @@ def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told
     records, unknown, seen = looked.records.records, told.problem or looked.unknown, _Seen()
     if source.kubeconfig and source.kubeconfig.exists():
         try:
-            seen = _see(Client(connect(source.kubeconfig)), source, told, bool(records), now)
+            seen = _see(Client.open(source.kubeconfig), source, told, bool(records), now)
         except SlipwayError as error:
             unknown = unknown or error.message
     serving, coming = released.serving(seen.revisions), released.coming(seen.revisions)
@@ -268,14 +266,14 @@ def _see(client: Client, source: Source, told: Told, promoted: bool, now: dateti
     store = Store(client, told.store_namespace, source.name)
     bypasses = kept.bypasses(store) if promoted and revisions else {}
     # A run of a job or of a one-off command ends with the version that it began with, and its failure is no crash of the service.
-    pods = [pod for pod in running.living(client.find(_POD, source.namespace)) if not _is_run(pod)]
+    pods = [pod for pod in running.living(client.find(POD, source.namespace)) if not _is_run(pod)]
     # Those who may only read the services' namespace can still see an environment that is awake.
-    sleeps = client.get(_DEPLOYMENT, source.namespace, sleep_record.MARKER)
+    sleeps = client.get(DEPLOYMENT, source.namespace, sleep_record.MARKER)
     return _Seen(pods, revisions, bypasses, jobs.read(client, source.namespace, now), sleep_record.read(store if sleeps else None))
 
 
 def _is_run(pod: Mapping[str, Any]) -> bool:
-    return (pod["metadata"].get("labels") or {}).get("app.kubernetes.io/component") in ("cron", "run") and health.is_job(pod)
+    return labels.of(pod).get(labels.COMPONENT) in ("cron", "run") and health.is_job(pod)
 
 
 def _with_processes(service: Service, live: Mapping[str, Any], cron: Sequence[jobs.Job]) -> Service:

@@ -16,15 +16,14 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import PLAN, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.table import cut
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.sent import Pair
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.running import VERSION
 
 WIDTH = 120
 _OF_CONTENT = re.compile(r"-[0-9a-f]{8,}\Z")
-_DERIVED = (VERSION, "slipway.platform/config-hash")
+_DERIVED = (labels.VERSION, "slipway.platform/config-hash")
 """The label and the annotation that follow from the version and the variables, which have lines of their own."""
 _UNSEEN = "those of "
 _WEIGHTY = (*sorted(DATA_KINDS), "Deployment", "CronJob", "HTTPRoute", "Route")
@@ -69,7 +68,7 @@ def some(items: Sequence[str], between: str = ", ", width: int = WIDTH) -> str:
 def versions_before(pairs: Iterable[Pair]) -> dict[str, str]:
     """Return the version of each changed service in the last release."""
     found = parts.deployments(pair.old for pair in pairs if pair.old)
-    return {name: str((each["metadata"].get("labels") or {}).get(VERSION, "")) for name, each in found.items()}
+    return {name: str(labels.of(each).get(labels.VERSION, "")) for name, each in found.items()}
 
 
 def _either(pair: Pair) -> Object:

@@ -9,18 +9,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import listing
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, listing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 
-_KINDS = (
-    BUILT_IN["", "v1", "Pod"],
-    BUILT_IN["apps", "v1", "Deployment"],
-    BUILT_IN["apps", "v1", "StatefulSet"],
-    BUILT_IN["apps", "v1", "DaemonSet"],
-    BUILT_IN["batch", "v1", "CronJob"],
-)
+_KINDS = (kinds.POD, kinds.DEPLOYMENT, kinds.STATEFUL_SET, kinds.DAEMON_SET, kinds.CRON_JOB)
 _LISTS = {"containers": "containerStatuses", "initContainers": "initContainerStatuses", "ephemeralContainers": "ephemeralContainerStatuses"}
 # A registry may have an image of the same name, but that is not the one that runs.
 _IN_NODES = "it was loaded into the nodes, and no registry is known to have it; to scan it, push it and name it by digest"

@@ -21,7 +21,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, Registries, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import database, grype, model, report, running, sboms, signing
@@ -93,7 +92,7 @@ def _targets(params: Mapping[str, Any]) -> list[Target]:
         named = [Target(name, (), Reference.parse(name)) for name in dict.fromkeys(params["images"])]
     if bare := [each.name for each in named if each.reference and not (each.reference.digest or each.reference.tag)]:
         raise InvalidInput(f"images: {bare[0]} names no image; add its tag, or its digest as @sha256:...")
-    return [*named, *(running.read(Client(connect(Path(params["kubeconfig"]))), params["namespaces"]) if params["kubeconfig"] else ())]
+    return [*named, *(running.read(Client.open(params["kubeconfig"]), params["namespaces"]) if params["kubeconfig"] else ())]
 
 
 @contextmanager
