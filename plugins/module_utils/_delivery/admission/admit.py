@@ -32,56 +32,56 @@ class Admitted:
 class Admission:
     """The checks of one run. Each raises an error, or adds to the warnings."""
 
-    def __init__(self, scene: ReleaseState, now: datetime, started: Started, check: bool, listing: Listing) -> None:
-        self._scene, self._now, self._started, self._check = scene, now, started, check
-        self._purpose = scene.scope["purpose"]
+    def __init__(self, state: ReleaseState, now: datetime, started: Started, check: bool, listing: Listing) -> None:
+        self._state, self._now, self._started, self._check = state, now, started, check
+        self._purpose = state.scope["purpose"]
         self._listing, self._warnings = listing, listing.warnings
-        if scene.unknown and not scene.scope["tree"]:
-            raise Unreachable(f"nothing was released, because it is unknown what {scene.environment} runs: {scene.unknown}")
+        if state.unknown and not state.scope["tree"]:
+            raise Unreachable(f"nothing was released, because it is unknown what {state.environment} runs: {state.unknown}")
 
     def rollback(self, revision: str) -> Admitted:
         """Admit an earlier revision. It has served here, so only a rejection speaks against it."""
-        manifests = history.chosen(self._scene.revisions, revision).manifests
+        manifests = history.chosen(self._state.revisions, revision).manifests
         self._refuse_rejected(manifests, "choose another revision, with -e revision=<number>")
         return Admitted(self._listing.before(manifests, back=True), self._warnings)
 
     def built(self, images: Mapping[str, Mapping[str, str]]) -> Admitted:
         """Ask for the bypass of a checkout as soon as its digests are known, so that a refused one provisions nothing."""
         wanted = {name: image["reference"] for name, image in images.items()}
-        if self._scene.promoted and not wanted.items() <= {name: each.image for name, each in self._scene.served(wanted).items()}.items():
-            bypass.granted(self._scene.rejections, sorted(wanted.values()), self._now, self._started)
+        if self._state.promoted and not wanted.items() <= {name: each.image for name, each in self._state.served(wanted).items()}.items():
+            bypass.granted(self._state.rejections, sorted(wanted.values()), self._now, self._started)
         return Admitted()
 
     def release(self, definitions: Sequence[Object], listed: Sequence[Listed], imported: Mapping[str, str]) -> Admitted:
-        scene, promotes = self._scene, self._purpose == "promote"
+        state, promotes = self._state, self._purpose == "promote"
         if not (promotes and self._check):  # the gates answer for a plan
             self._refuse_rejected(definitions, "release another version; playbooks/rollout.yml takes it out of a rollout that has begun")
-        if self._purpose == "render" and scene.current:
+        if self._purpose == "render" and state.current:
             return Admitted(False, self._warnings)
-        if not scene.wanted and scene.records.problem:
-            raise Conflict(f"{scene.scope['ledger']}, line {scene.records.line}: {scene.records.problem}; so the current release is unknown")
+        if not state.wanted and state.records.problem:
+            raise Conflict(f"{state.scope['ledger']}, line {state.records.line}: {state.records.problem}; so the current release is unknown")
         descriptions = {each.name: _described(each, definitions) for each in listed}
-        served, new = scene.served(descriptions), versions(definitions)
+        served, new = state.served(descriptions), versions(definitions)
         entries = {each.name: _entry(each, new[each.name], descriptions[each.name], definitions, imported) for each in listed}
         if promotes:
             entries = self._promoted(entries, served, definitions)
-        elif scene.promoted:
+        elif state.promoted:
             entries = self._kept(entries, served, definitions)
-        elif scene.doubt and scene.rejections.trust and not scene.rejections.unchecked:
-            raise Unreachable(f"nothing was released, because it is unknown whether {scene.environment} has received a promotion: {scene.doubt}; {UNCHECKED}")
+        elif state.doubt and state.rejections.trust and not state.rejections.unchecked:
+            raise Unreachable(f"nothing was released, because it is unknown whether {state.environment} has received a promotion: {state.doubt}; {UNCHECKED}")
         stores = not self._check and self._purpose != "render"
         admits = self._listing.before(definitions)
-        return Admitted((stores and scene.kept.add(self._news(entries.values()), list(descriptions.values()))) or admits, self._warnings)
+        return Admitted((stores and state.kept.add(self._news(entries.values()), list(descriptions.values()))) or admits, self._warnings)
 
     # -- rejections
 
     def _refuse_rejected(self, manifests: Sequence[Object], advice: str) -> None:
-        scene, guarded = self._scene, self._scene.promoted or self._purpose == "promote"
-        if self._check and not guarded and not scene.present:  # the registry may not exist yet, or not have the images
+        state, guarded = self._state, self._state.promoted or self._purpose == "promote"
+        if self._check and not guarded and not state.present:  # the registry may not exist yet, or not have the images
             return
         # Before the first promotion, no image comes from the source, and access to it may not be set up.
-        asked = scene.rejections if guarded else replace(scene.rejections, source="")
-        verdicts, new = asked.verdicts(images_of(manifests), self._now), gaining(manifests, [*scene.present, *self._untouched(manifests)])
+        asked = state.rejections if guarded else replace(state.rejections, source="")
+        verdicts, new = asked.verdicts(images_of(manifests), self._now), gaining(manifests, [*state.present, *self._untouched(manifests)])
         gains, runs = (Refusals.among(verdict for image, verdict in verdicts.items() if (image in new) is side) for side in (True, False))
         if gains.rejected:
             raise Rejected(f"nothing was changed, because a rejected image gains no users: {gains.rejected}; {advice}")
@@ -96,7 +96,7 @@ class Admission:
         """Return the services that a promotion leaves as they are. Their rollouts ask for rejections themselves, and must not block a hotfix."""
         if self._purpose != "promote":
             return []
-        wanted, promotion = self._scene.wanted, Promotion.of(self._scene.scope["promotion"])
+        wanted, promotion = self._state.wanted, Promotion.of(self._state.scope["promotion"])
         same = {name for name in versions(wanted) if not promotion.covers(name) and shape(wanted, name) == shape(manifests, name)}
         return [each for each in wanted if service_of(each) in same]
 
@@ -104,7 +104,7 @@ class Admission:
 
     def _promoted(self, entries: Mapping[str, Entry], served: Mapping[str, Served], definitions: Sequence[Object]) -> dict[str, Entry]:
         """The gates have answered for the plan, which shows every change of the manifests."""
-        promotion, found = Promotion.of(self._scene.scope["promotion"]), {}
+        promotion, found = Promotion.of(self._state.scope["promotion"]), {}
         for name, each in entries.items():
             before = served.get(name)
             if each.tag and promotion.covers(name) and not (promotion.back and before and before.entry and before.entry.bypass and _same(each, before)):
@@ -112,14 +112,14 @@ class Admission:
                 continue
             if each.tag and before and before.entry is None and not self._fits(name, before, definitions):
                 self._warnings.append(f"no score.yaml of {name} {before.label} was kept, so that of the checkout is used: check the plan")
-            found[name] = replace(each, promoted=self._scene.promoted, bypass=before.entry.bypass if before and before.entry and _same(each, before) else {})
+            found[name] = replace(each, promoted=self._state.promoted, bypass=before.entry.bypass if before and before.entry and _same(each, before) else {})
         return found
 
     def _kept(self, entries: Mapping[str, Entry], served: Mapping[str, Served], definitions: Sequence[Object]) -> dict[str, Entry]:
         """Admit what serves. Anything else is a checkout, which needs a bypass."""
         unknown = [name for name, each in entries.items() if name in served and served[name].entry is None and served[name].image == each.image]
         fits = {name: self._fits(name, served[name], definitions) for name in unknown}
-        if self._purpose == "render" and not self._scene.kept.entries:  # the ledger of an earlier release of Slipway has only the promoted services
+        if self._purpose == "render" and not self._state.kept.entries:  # the ledger of an earlier release of Slipway has only the promoted services
             fits |= dict.fromkeys(entries.keys() - served.keys())
         unproven = [name for name in sorted(fits) if fits[name] is None]
         self._warnings += [f"no score.yaml of {name} was kept, so that of the checkout is used: check the commit" for name in unproven]
@@ -128,7 +128,7 @@ class Admission:
         if others and self._purpose != "checkout":
             raise Denied(self._refusal(others, [name for name in others if name in served and served[name].entry is None]))
         built = sorted(each.image for each in entries.values() if each.tag)
-        granted = bypass.granted(self._scene.rejections, built, self._now, self._started) if others else {}
+        granted = bypass.granted(self._state.rejections, built, self._now, self._started) if others else {}
         found = {name: replace(each, promoted=True) for name, each in entries.items() if name not in unproven}
         for name, each in found.items():
             before = served[name].entry if name in same else None
@@ -137,13 +137,13 @@ class Admission:
 
     def _fits(self, name: str, served: Served, definitions: Sequence[Object]) -> bool | None:
         """Tell whether the checkout gives the manifests that serve, and so has their score.yaml. None if there are none to compare with."""
-        running = self._scene.wanted or self._scene.present
+        running = self._state.wanted or self._state.present
         if versions(running).get(name, Served("", "")).image != served.image:
             return None
         return shape(running, name) == shape(definitions, name)
 
     def _refusal(self, names: Collection[str], undescribed: Collection[str]) -> str:
-        site, start = self._started.command("site"), f"nothing was released: {self._scene.environment} receives promotions"
+        site, start = self._started.command("site"), f"nothing was released: {self._state.environment} receives promotions"
         if undescribed:
             return (
                 f"{start}, but no score.yaml of {', '.join(undescribed)} was kept, and this checkout gives other manifests than those that run. Run this once "
@@ -156,9 +156,9 @@ class Admission:
 
     def _news(self, entries: Iterable[Entry]) -> list[Entry]:
         """Return the entries that differ from the last one of their service. A promotion of what runs already differs, too."""
-        last = {each.service: each for each in self._scene.kept.entries}
+        last = {each.service: each for each in self._state.kept.entries}
         promotes = self._purpose == "promote"
-        alias = self._scene.scope.get("tag") or ""
+        alias = self._state.scope.get("tag") or ""
         entries = [replace(each, alias=alias if each.tag else "") for each in entries]
         entries = [
             replace(each, alias=last[each.service].alias) if not alias and each.service in last and replace(last[each.service], alias="") == each else each
@@ -166,7 +166,7 @@ class Admission:
         ]
         news = [each for each in entries if last.get(each.service) != each or (promotes and each.promoted and not last[each.service].promoted)]
         order = max([self._now.timestamp(), *(each.order + 1 for each in last.values())])
-        return [replace(each, records=len(self._scene.records.records), order=order) for each in news]
+        return [replace(each, records=len(self._state.records.records), order=order) for each in news]
 
 
 def _described(listed: Listed, definitions: Sequence[Object]) -> Description:

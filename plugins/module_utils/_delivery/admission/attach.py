@@ -22,20 +22,20 @@ class Attached:
     warnings: list[str]
 
 
-def attach(scene: ReleaseState, names: Collection[str], images: Collection[str], check_mode: bool) -> Attached:
+def attach(state: ReleaseState, names: Collection[str], images: Collection[str], check_mode: bool) -> Attached:
     releases: dict[str, dict[str, Any]] = {}
     changed, unknown = False, []
-    with scene.anybody.connect() as connect:
-        for name, each in scene.served(names).items():
+    with state.anybody.connect() as connect:
+        for name, each in state.served(names).items():
             versions = list(dict.fromkeys(filter(None, (each.tag, each.entry.alias if each.entry and each.tag else ""))))
             releases[name] = {"image": each.image, "versions": versions, "description": ""}
             if each.image not in images or not each.tag:
                 continue
-            found, place = scene.parcel(each), Reference.parse(each.image)
+            found, place = state.parcel(each), Reference.parse(each.image)
             if found is None:
                 unknown.append(name)
                 continue
             changed |= parcel.attach(connect(place.registry), place.repository, str(place.digest), found, check_mode)
             releases[name]["description"] = found.hash
-    lost = f"no score.yaml of {', '.join(unknown)} was kept in {scene.environment}, so none is signed: run site.yml from the commit that runs, and verify again"
+    lost = f"no score.yaml of {', '.join(unknown)} was kept in {state.environment}, so none is signed: run site.yml from the commit that runs, and verify again"
     return Attached(releases, changed, [lost] if unknown else [])

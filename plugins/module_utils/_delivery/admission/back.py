@@ -30,24 +30,24 @@ class Back:
     asked: dict[str, Any] = field(default_factory=dict)
 
 
-def back(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Back:
-    if scene.records.problem:
-        raise Conflict(f"{scene.scope['ledger']}, line {scene.records.line}: {scene.records.problem}; so the recorded releases are unknown")
-    earlier = _earlier_names(scene, listed)
-    wanted, staying, line = _wanted(scene.records.records, served, promotion, earlier, taken.warnings)
+def back(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Back:
+    if state.records.problem:
+        raise Conflict(f"{state.scope['ledger']}, line {state.records.line}: {state.records.problem}; so the recorded releases are unknown")
+    earlier = _earlier_names(state, listed)
+    wanted, staying, line = _wanted(state.records.records, served, promotion, earlier, taken.warnings)
     found = Back({name: each for name, each in served.items() if name in staying})
     for name in sorted(staying - served.keys()):  # it ran without a record, and was removed since
-        entry = next((each for each in reversed(scene.kept.entries) if each.service == name and each.records < line and not each.tag), None)
+        entry = next((each for each in reversed(state.kept.entries) if each.service == name and each.records < line and not each.tag), None)
         if entry:
             found.kept[name] = Served(entry.image, "", entry)
         else:
             taken.warnings.append(f"{name} does not return, because it was never promoted here")
     for name, record in wanted.items():
-        _returning(scene, name, record, listed, found, taken)
+        _returning(state, name, record, listed, found, taken)
     removes = sorted(served.keys() - staying - wanted.keys())
     heirs = {old: name for name in removes for old in earlier.get(name, ()) if old in wanted}
     for name in wanted.keys() - {each.name for each in listed}:
-        found.items[name] = _item(scene, name, heirs.get(name, ""), listed, found.kept.get(name), bool(earlier.get(name)))
+        found.items[name] = _item(state, name, heirs.get(name, ""), listed, found.kept.get(name), bool(earlier.get(name)))
     if "" in promotion.version:
         version = promotion.version[""]
         found.asked = {"version": version, "service": promotion.service, "removes": removes}
@@ -59,13 +59,13 @@ def back(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Ser
     return found
 
 
-def without_records(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion) -> dict[str, Served]:
+def without_records(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion) -> dict[str, Served]:
     """Return the services of a rollback whose caller names no registry, so that no record can be verified: those that the environment has kept."""
     unbuilt = {name for name, each in served.items() if not each.tag}
     asked = set(filter(promotion.covers, {*served, *(each.name for each in listed)} - unbuilt))
     found = {name: each for name, each in served.items() if name not in asked}
     for name in sorted(asked):
-        if entries := _entries(scene, name, promotion.version.get(name, promotion.version.get("", ""))):
+        if entries := _entries(state, name, promotion.version.get(name, promotion.version.get("", ""))):
             found[name] = Served(entries[0].image, entries[0].tag, entries[0])
     return found
 
@@ -103,37 +103,37 @@ def _runs(served: Served | None, record: Record) -> bool:
     return served is not None and (served.tag, served.image.partition("@")[2]) == (record.release["version"], record.digest)
 
 
-def _returning(scene: ReleaseState, name: str, record: Record, listed: Sequence[Listed], found: Back, taken: Taken) -> None:
+def _returning(state: ReleaseState, name: str, record: Record, listed: Sequence[Listed], found: Back, taken: Taken) -> None:
     """Find the description of a record: in the environment, at the image, or at last in the checkout."""
     version, signed = record.release["version"], str(way_back.after(record).get("description") or "")
     taken.requested[name] = {"digest": record.digest, "description": signed, "version": version}
-    entries = [each for each in _entries(scene, name, version) if each.image.partition("@")[2] == record.digest]
-    if entry := next((each for each in entries if _has(scene, each, signed)), None):
+    entries = [each for each in _entries(state, name, version) if each.image.partition("@")[2] == record.digest]
+    if entry := next((each for each in entries if _has(state, each, signed)), None):
         found.kept[name] = Served(entry.image, entry.tag, entry)
     elif signed:
-        with scene.anybody.connect() as connect:
-            taken.take(scene, name, fetch(connect, str(record.image), signed, "return to a revision instead, with playbooks/rollback.yml"))
+        with state.anybody.connect() as connect:
+            taken.take(state, name, fetch(connect, str(record.image), signed, "return to a revision instead, with playbooks/rollback.yml"))
     elif any(each.name == name for each in listed):
         taken.warnings.append(f"no score.yaml of {name} {version} was kept, so that of the checkout is used: check the plan")
     else:
         raise NotFound(f"no score.yaml of {name} {version} was kept, and slipway_services lacks {name}: run this from the commit of {version}")
 
 
-def _entries(scene: ReleaseState, name: str, version: str) -> list[Entry]:
+def _entries(state: ReleaseState, name: str, version: str) -> list[Entry]:
     """Return the kept releases of a version, the newest first. Those that never served come last, because a later attempt may have failed."""
-    served = {shape(each.manifests, name) for each in scene.revisions if each.status != FAILED}
-    entries = [each for each in reversed(scene.kept.entries) if (each.service, each.tag) == (name, version)]
+    served = {shape(each.manifests, name) for each in state.revisions if each.status != FAILED}
+    entries = [each for each in reversed(state.kept.entries) if (each.service, each.tag) == (name, version)]
     return sorted(entries, key=lambda each: each.shape not in served)
 
 
-def _has(scene: ReleaseState, entry: Entry, signed: str) -> bool:
-    found = scene.parcel(Served(entry.image, entry.tag, entry))
+def _has(state: ReleaseState, entry: Entry, signed: str) -> bool:
+    found = state.parcel(Served(entry.image, entry.tag, entry))
     return found is not None and signed in ("", found.hash)
 
 
-def _earlier_names(scene: ReleaseState, listed: Sequence[Listed]) -> dict[str, list[str]]:
+def _earlier_names(state: ReleaseState, listed: Sequence[Listed]) -> dict[str, list[str]]:
     """Return the earlier names of each renamed service. The entries still have a line ``renamed_from`` that the inventory has lost."""
-    items = [*((each.service, each.item) for each in scene.kept.entries), *((each.name, each.item) for each in listed)]
+    items = [*((each.service, each.item) for each in state.kept.entries), *((each.name, each.item) for each in listed)]
     before = {name: str(item["renamed_from"]) for name, item in items if item.get("renamed_from")}
     found: dict[str, list[str]] = {name: [] for name in before}
     for name, chain in found.items():
@@ -142,9 +142,9 @@ def _earlier_names(scene: ReleaseState, listed: Sequence[Listed]) -> dict[str, l
     return found
 
 
-def _item(scene: ReleaseState, name: str, heir: str, listed: Sequence[Listed], kept: Served | None, renamed: bool) -> dict[str, Any]:
+def _item(state: ReleaseState, name: str, heir: str, listed: Sequence[Listed], kept: Served | None, renamed: bool) -> dict[str, Any]:
     """Return the settings of a service that the inventory lacks: those of its later name, or else its last ones."""
-    last = (kept.entry if kept else None) or next((each for each in reversed(scene.kept.entries) if each.service == name), None)
+    last = (kept.entry if kept else None) or next((each for each in reversed(state.kept.entries) if each.service == name), None)
     item = dict(next((each.item for each in listed if heir and each.name == heir), last.item if last else {}))
     if heir:
         item.pop("renamed_from", None)

@@ -40,46 +40,46 @@ class Chosen:
     changed: ClassVar[bool] = False
 
 
-def choose(scene: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chosen:
-    purpose = scene.scope["purpose"]
-    if purpose == "render" and scene.current:
+def choose(state: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chosen:
+    purpose = state.scope["purpose"]
+    if purpose == "render" and state.current:
         # Like a rollback, the files must not run the migration of an older version against the newer schema.
-        manifests = runnable(scene.current.manifests, scene.current if scene.current.restores else None)
+        manifests = runnable(state.current.manifests, state.current if state.current.restores else None)
         return Chosen(definitions=list(manifests))
-    warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {scene.unknown}"] if scene.unknown else []
-    if purpose != "promote" and not scene.promoted:
+    warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {state.unknown}"] if state.unknown else []
+    if purpose != "promote" and not state.promoted:
         return Chosen(warnings=warnings if purpose == "render" else [])
-    served = scene.served([each.name for each in listed])
+    served = state.served([each.name for each in listed])
     if purpose == "promote":
-        promotion, taken = Promotion.of(scene.scope["promotion"]), Taken(warnings=warnings)
-        return _returning(scene, listed, served, promotion, taken) if promotion.back else _promoting(scene, listed, served, promotion, taken, now)
-    chosen = _keeping(scene, listed, served, purpose == "keep" and bool(served), warnings)
-    gone = way_back.removed(scene.records.records) - served.keys() if purpose == "render" else ()
+        promotion, taken = Promotion.of(state.scope["promotion"]), Taken(warnings=warnings)
+        return _returning(state, listed, served, promotion, taken) if promotion.back else _promoting(state, listed, served, promotion, taken, now)
+    chosen = _keeping(state, listed, served, purpose == "keep" and bool(served), warnings)
+    gone = way_back.removed(state.records.records) - served.keys() if purpose == "render" else ()
     return replace(chosen, sources=["" if each.name in gone else source for each, source in zip(listed, chosen.sources, strict=True)])
 
 
-def as_released(scene: ReleaseState, listed: Sequence[Listed]) -> Chosen:
+def as_released(state: ReleaseState, listed: Sequence[Listed]) -> Chosen:
     """Keep every service as it was released, also in an environment without promotions."""
-    return replace(_keeping(scene, listed, scene.served([each.name for each in listed]), True, []), notes=[])
+    return replace(_keeping(state, listed, state.served([each.name for each in listed]), True, []), notes=[])
 
 
-def _promoting(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken, now: datetime) -> Chosen:
+def _promoting(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken, now: datetime) -> Chosen:
     """Services without a build have no versions: they come with the others. A promotion of all services also removes those that the checkout lacks."""
     coming = {each.name for each in listed if promotion.covers(each.name) or not each.built}
     beside = {} if coming >= {each.name for each in listed} else {name: each for name, each in served.items() if name not in coming}
-    chosen = _keeping(scene, listed, beside, False, [])
+    chosen = _keeping(state, listed, beside, False, [])
     taken.pin("", {name: image.partition("@")[2] for name, image in chosen.imported.items()})
-    verified(scene, listed, promotion, taken, now)
+    verified(state, listed, promotion, taken, now)
     return _with(chosen, listed, taken)
 
 
-def _returning(scene: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:
+def _returning(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:
     if not any(promotion.version.values()):  # promote.yml refuses that
-        return _keeping(scene, listed, served, False, taken.warnings)
+        return _keeping(state, listed, served, False, taken.warnings)
     if not promotion.registry:  # promote.yml asks again when it has one
-        return _keeping(scene, listed, without_records(scene, listed, served, promotion), False, taken.warnings)
-    found = back(scene, listed, served, promotion, taken)
-    chosen = _with(_keeping(scene, listed, found.kept, False, []), listed, taken)
+        return _keeping(state, listed, without_records(state, listed, served, promotion), False, taken.warnings)
+    found = back(state, listed, served, promotion, taken)
+    chosen = _with(_keeping(state, listed, found.kept, False, []), listed, taken)
     present = {*found.kept, *taken.requested}
     unlisted = {each["name"]: each for each in chosen.unlisted}
     for name, item in found.items.items():
@@ -93,14 +93,14 @@ def _with(chosen: Chosen, listed: Sequence[Listed], taken: Taken) -> Chosen:
     return replace(chosen, sources=sources, requested=taken.requested, pinned=taken.pinned, warnings=taken.warnings)
 
 
-def _keeping(scene: ReleaseState, listed: Sequence[Listed], kept: Mapping[str, Served], keeps_all: bool, warnings: list[str]) -> Chosen:
-    paths = {name: str(path) for name, each in kept.items() if each.entry and (path := scene.kept.source(each.entry))}
+def _keeping(state: ReleaseState, listed: Sequence[Listed], kept: Mapping[str, Served], keeps_all: bool, warnings: list[str]) -> Chosen:
+    paths = {name: str(path) for name, each in kept.items() if each.entry and (path := state.kept.source(each.entry))}
     entries = {name: each.entry for name, each in kept.items() if each.entry and name in paths}
     names = {each.name for each in listed}
     new = sorted(name for name in names - set(kept) if name and keeps_all)
     unlisted = sorted(set(entries) - names)
     notes = [
-        f"{scene.environment} receives promotions, so this run keeps {', '.join(f'{name} {each.label}' for name, each in kept.items())}, each with the "
+        f"{state.environment} receives promotions, so this run keeps {', '.join(f'{name} {each.label}' for name, each in kept.items())}, each with the "
         "score.yaml of its promotion; the inventory's settings apply",
         *(f"{name} is left out until it is promoted" for name in new),
         *(f"{name} is not in slipway_services; it stays until a promotion of all services removes it" for name in unlisted),

@@ -32,7 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 class Listing:
     """``setting``: the option ``admission``. Each public method returns whether the policy changed, or would in check mode."""
 
-    scene: ReleaseState
+    state: ReleaseState
     setting: Mapping[str, Any] | None
     now: datetime
     check: bool
@@ -41,22 +41,22 @@ class Listing:
 
     def before(self, manifests: Sequence[Object], back: bool = False) -> bool:
         """List the images of a release that is about to begin. ``back``: it is an earlier one."""
-        scene = self.scene
-        if self.setting is None or (scene.store is None and not scene.unknown):
+        state = self.state
+        if self.setting is None or (state.store is None and not state.unknown):
             return False
-        if scene.scope["purpose"] == "render":
+        if state.scope["purpose"] == "render":
             self._warn_unlisted(manifests)
             return False
-        if scene.store is None:
+        if state.store is None:
             if self.setting["enabled"] and manifests and not self.check:
-                raise Unreachable(f"nothing was written, because the cluster would refuse images that it was not told of: {scene.unknown}")
+                raise Unreachable(f"nothing was written, because the cluster would refuse images that it was not told of: {state.unknown}")
             return False
         if not self.setting["enabled"]:
-            return admission.remove(scene.store.client, self._namespace, self.check, self.progress)
+            return admission.remove(state.store.client, self._namespace, self.check, self.progress)
         try:
-            return self._ensure(scene.store.client, manifests, back)
+            return self._ensure(state.store.client, manifests, back)
         except Denied as error:
-            self._without_rights(scene.store.client, manifests, error)
+            self._without_rights(state.store.client, manifests, error)
             return False
 
     def settle(self) -> bool:
@@ -65,18 +65,18 @@ class Listing:
 
     @property
     def _namespace(self) -> str:
-        return str(self.scene.scope["namespace"])
+        return str(self.state.scope["namespace"])
 
     @property
     def _helpers(self) -> list[str]:
         return list(self.setting["images"]) if self.setting else []
 
     def _ensure(self, client: Client, manifests: Sequence[Object], back: bool) -> bool:
-        scene, old = self.scene, admission.listed(client, self._namespace)
-        running = [*scene.present, *(each for revision in history.pending(scene.revisions) for each in revision.manifests)]
-        kept = [each.manifests for each in scene.revisions if each.status in (history.DEPLOYED, history.SUPERSEDED)]
+        state, old = self.state, admission.listed(client, self._namespace)
+        running = [*state.present, *(each for revision in history.pending(state.revisions) for each in revision.manifests)]
+        kept = [each.manifests for each in state.revisions if each.status in (history.DEPLOYED, history.SUPERSEDED)]
         if old is None:
-            if back or not (manifests or scene.present):
+            if back or not (manifests or state.present):
                 return False
             admission.check_served(client)
         # Only the first list takes images from the history or the tree, which others can write, too.
@@ -86,7 +86,7 @@ class Listing:
         waiting = distrusted.keys() & images_in(running) if old is None else set()
         if refused := [f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted.keys() - waiting]:
             raise Untrusted(
-                f"nothing was released, because {scene.environment} admits only images that a key of its policy has signed: {'; '.join(refused)}\n"
+                f"nothing was released, because {state.environment} admits only images that a key of its policy has signed: {'; '.join(refused)}\n"
                 "  Promote a signed version, or build with such a key as promotion_builder."
             )
         if waiting:  # neither its pods nor the restore after a failed release could start
@@ -100,7 +100,7 @@ class Listing:
 
     def _pruned(self, client: Client, images: Sequence[str], needed: set[str], kept: set[str]) -> list[str]:
         """In a full list, the oldest of the ``kept`` images make room. A rollback lists them again."""
-        if self.scene.scope["pulls"]:  # its history is in git, where a commit can be reverted
+        if self.state.scope["pulls"]:  # its history is in git, where a commit can be reverted
             services = {_repository(image) for image in needed.difference(self._helpers)}
             kept = kept.union(*([image for image in images if _repository(image) == each][-history.KEEP :] for each in services))
         if (needed | kept).issuperset(images) and len(images) <= ADMITTED.most:
@@ -112,7 +112,7 @@ class Listing:
         return [image for image in images if image in staying]
 
     def _write(self, client: Client, old: Sequence[str] | None, images: Sequence[str]) -> bool:
-        objects = admission.manifests(self._namespace, self.scene.environment, images)
+        objects = admission.manifests(self._namespace, self.state.environment, images)
         keys = set(map(key, (admission.NOTHING, *images)))
         if old is None and (foreign := [image for image in admission.in_use(client, self._namespace) if key(image) not in keys]):
             self.warnings.append(
@@ -124,7 +124,7 @@ class Listing:
 
     def _distrusted(self, images: Sequence[str], built: Collection[str]) -> dict[str, str]:
         """Return the reason for each built image that the policy's keys do not vouch for. In check mode, the images may not be there yet."""
-        asked = self.scene.rejections if images and not self.check else None
+        asked = self.state.rejections if images and not self.check else None
         if asked is None or asked.rules is None:
             return {}
         rules, trust = asked.rules, asked.trust
@@ -155,7 +155,7 @@ class Listing:
         self.warnings.append(f"the list of admitted images stays as it is: {error.message}")
 
     def _warn_unlisted(self, manifests: Sequence[Object]) -> None:
-        store = self.scene.store if self.setting and self.setting["enabled"] and manifests else None
+        store = self.state.store if self.setting and self.setting["enabled"] and manifests else None
         if store and (image := admission.refused(store.client, self._namespace, images_in(manifests))):
             self.warnings.append(f"the cluster will refuse {image}, which was never released there: run site.yml or promote.yml before you commit")
 

@@ -76,8 +76,8 @@ class Taken:
     pinned: dict[str, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
 
-    def take(self, scene: ReleaseState, name: str, found: Parcel) -> None:
-        self.paths[name] = str(scene.kept.unpack(found.description))
+    def take(self, state: ReleaseState, name: str, found: Parcel) -> None:
+        self.paths[name] = str(state.kept.unpack(found.description))
         self.pin(name, found.images)
 
     def pin(self, name: str, images: Mapping[str, str]) -> None:
@@ -96,30 +96,30 @@ def fetch(connect: Connect, image: str, signed: str, advice: str) -> Parcel:
         raise Conflict(f"nothing was changed, because the description {short(signed)} of {image} can't be used: {error.message}; {advice}") from None
 
 
-def verified(scene: ReleaseState, listed: Sequence[Listed], promotion: Promotion, taken: Taken, now: datetime) -> None:
+def verified(state: ReleaseState, listed: Sequence[Listed], promotion: Promotion, taken: Taken, now: datetime) -> None:
     """Take the description of each candidate that a trusted verification signs. ``promotion_plan`` explains a wrong policy and a missing candidate."""
     try:
-        asked = scene.rejections
+        asked = state.rejections
     except InvalidInput:
         return
     if not (asked.rules and asked.trust and asked.rules.upstream_name and promotion.registry):
         return
     upstream, coming = asked.rules.upstream_name, [each for each in listed if each.name and each.built and promotion.covers(each.name)]
     with asked.connect() as connect:
-        differing = [f"{each.name}: {files}" for each in coming if (files := _verified(scene, each, promotion, taken, connect, now))]
+        differing = [f"{each.name}: {files}" for each in coming if (files := _verified(state, each, promotion, taken, connect, now))]
     if differing:
         taken.warnings.append(f"the checkout differs from the description that {upstream} verified, so the verified one is released: {'; '.join(differing)}")
     if unsigned := [name for name, each in taken.requested.items() if not each["description"]]:
         taken.warnings.append(
             f"no verification in {upstream} signs the score.yaml of {', '.join(unsigned)}, so that of the checkout is used: verify the candidate there"
         )
-    if unbuilt := list(_changed_without_a_build(scene, listed)):
+    if unbuilt := list(_changed_without_a_build(state, listed)):
         taken.warnings.append(f"no verification covers a service without a build, so the checkout's score.yaml of {', '.join(unbuilt)} is used: check the plan")
 
 
-def _verified(scene: ReleaseState, listed: Listed, promotion: Promotion, taken: Taken, connect: Connect, now: datetime) -> str:
+def _verified(state: ReleaseState, listed: Listed, promotion: Promotion, taken: Taken, connect: Connect, now: datetime) -> str:
     """Take the description of a service, and return the files in which the checkout differs."""
-    policy, found = scene.rejections.rules, None
+    policy, found = state.rejections.rules, None
     assert policy is not None
     with suppress(InvalidInput, NotFound):
         source = Reference.parse(promotion.source(listed.name))
@@ -128,12 +128,12 @@ def _verified(scene: ReleaseState, listed: Listed, promotion: Promotion, taken: 
         return ""
     image = f"{source.registry}/{source.repository}@{found}"
     parcels = cache(lambda signed: fetch(connect, image, signed, f"verify the candidate in {policy.upstream_name} again, which attaches it"))
-    facts = _facts(source, found, scene.rejections.trust, connect)
+    facts = _facts(source, found, state.rejections.trust, connect)
     signed = described.signed(policy, facts, source.tag or "", lambda each: not listed.differences(parcels(each).description), promotion.waits, now)
     taken.requested[listed.name] = {"digest": str(found), "description": signed.hash}
     if not signed.hash:
         return ""
-    taken.take(scene, listed.name, parcels(signed.hash))
+    taken.take(state, listed.name, parcels(signed.hash))
     files = listed.differences(parcels(signed.hash).description)
     more = [f"{len(files) - _FILES_NAMED} more"] if len(files) > _FILES_NAMED else []
     return ", ".join([*files[:_FILES_NAMED], *more]) + (f" (verified as {signed.guessed}, not as {source.tag or 'this digest'})" if signed.guessed else "")
@@ -148,10 +148,10 @@ def _facts(source: Reference, digest: Digest, trust: Trust | None, connect: Conn
     return [fact for fact in statements.facts(found) if fact.digest == str(digest)]
 
 
-def _changed_without_a_build(scene: ReleaseState, listed: Sequence[Listed]) -> Iterator[str]:
-    served = scene.served([each.name for each in listed])
+def _changed_without_a_build(state: ReleaseState, listed: Sequence[Listed]) -> Iterator[str]:
+    served = state.served([each.name for each in listed])
     for each in (one for one in listed if not one.built):
         entry = served[each.name].entry if each.name in served else None
-        before = scene.kept.description(entry) if entry else None
+        before = state.kept.description(entry) if entry else None
         if before is None or each.differences(before):
             yield each.name

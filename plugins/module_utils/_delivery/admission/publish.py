@@ -192,9 +192,9 @@ def publish(params: Mapping[str, Any], started: Started, now: datetime) -> Publi
     urgent = step == "teardown" or bool(params["revision"] or scope["promotion"].get("rollback"))
     done = Published()
     try:
-        scene = ReleaseState.read(params["store"], scope)
+        state = ReleaseState.read(params["store"], scope)
         asked = Rejections.of({**scope["rejections"], "policy": "", **(_URGENT if urgent and step != "after" else {})})
-        problems = _STEPS[step](_Run(params, scene, asked, now, done))
+        problems = _STEPS[step](_Run(params, state, asked, now, done))
     except SlipwayError as error:
         problems = [error.message]
     if not problems:
@@ -214,22 +214,22 @@ class _Run:
     """The steps. Each returns what it could not do."""
 
     params: Mapping[str, Any]
-    scene: ReleaseState
+    state: ReleaseState
     asked: Rejections
     now: datetime
     done: Published
 
     def before(self) -> list[str]:
-        scene, revision = self.scene, self.params["revision"]
-        coming = _built(history.chosen(scene.revisions, revision).manifests if revision else flatten(self.params["definitions"])).values()
+        state, revision = self.state, self.params["revision"]
+        coming = _built(history.chosen(state.revisions, revision).manifests if revision else flatten(self.params["definitions"])).values()
         # A cluster that pulls its state may be out of reach.
-        course = Course({image: image for image in self._known()}) if scene.scope["pulls"] else self._course()
+        course = Course({image: image for image in self._known()}) if state.scope["pulls"] else self._course()
         leaving = {image: course.leaving.get(image, self.now) for image in course.runs.values() if image not in coming}
         return self._each(leaving, lambda marks: marks.follow(Course(course.runs, leaving, course.past)))
 
     def after(self) -> list[str]:
         course, key = self._course(), cache(partial(signer, self.params["signer"]))
-        course = replace(course, descriptions={each.image: found.hash for each in self.scene.served(()).values() if (found := self.scene.parcel(each))})
+        course = replace(course, descriptions={each.image: found.hash for each in self.state.served(()).values() if (found := self.state.parcel(each))})
 
         def tell(marks: Marks) -> None:
             marks.follow(course)
@@ -246,13 +246,13 @@ class _Run:
         return self._each(self._images(course), lambda marks: marks.remove(course))
 
     def _course(self) -> Course:
-        scene = self.scene
-        if scene.unknown:
-            raise Unreachable(scene.unknown)
-        if not scene.scope["pulls"]:
-            return Course.of(scene.revisions, self.now)
-        name = scene.scope["namespace"]
-        live = running.read({"kubeconfig": self.params["store"]["kubeconfig"], "name": name, "namespace": name}) if scene.store else None
+        state = self.state
+        if state.unknown:
+            raise Unreachable(state.unknown)
+        if not state.scope["pulls"]:
+            return Course.of(state.revisions, self.now)
+        name = state.scope["namespace"]
+        live = running.read({"kubeconfig": self.params["store"]["kubeconfig"], "name": name, "namespace": name}) if state.store else None
         runs = {service: str(each["image"]) for service, each in live.services.items() if service in live.images} if live else {}
         return Course(runs, {image: self.now for image in runs.values() if image not in self._written()})
 
@@ -262,7 +262,7 @@ class _Run:
     def _known(self) -> set[str]:
         """Return the images that ran last according to the results and the ledger, which outlive a cluster."""
         recorded: dict[str, list[str]] = {}
-        for record in self.scene.records.records:
+        for record in self.state.records.records:
             recorded.setdefault(record.service, []).append(str(record.image))
         return self._written() | {image for images in recorded.values() for image in images[-_RECORDS:]}
 
@@ -276,7 +276,7 @@ class _Run:
         def one(image: str) -> tuple[list[str], str]:
             done: list[str] = []
             try:
-                work(Marks(image, self.scene.environment, connect, self.now, done))
+                work(Marks(image, self.state.environment, connect, self.now, done))
             except NotFound as error:  # a deleted image has no soak
                 return done, "" if "host" in error.facts else error.message
             except SlipwayError as error:
@@ -294,7 +294,7 @@ class _Run:
     def _move_tags(self, course: Course) -> list[str]:
         """Point the moving tags at the images that serve, once the environment has received a promotion."""
         tags, to = tuple(self.params["moving_tags"]), self.params["moving_tags_in"]
-        if not tags or not self.scene.promoted:
+        if not tags or not self.state.promoted:
             return []
         for tag in tags:
             check_tag(tag)
@@ -302,7 +302,7 @@ class _Run:
         with self.asked.connect() as connect:
             shown = {image: [connect(at.registry).find(at.repository, tag) for tag in tags] for image, at in settled.items()}
         wrong = [image for image, found in shown.items() if any(each is None or not image.endswith(f"@{each.digest}") for each in found)]
-        refused = self.scene.rejections.verdicts(wrong, self.now) if wrong else {}
+        refused = self.state.rejections.verdicts(wrong, self.now) if wrong else {}
         refused = {image: verdict for image, verdict in refused.items() if verdict.code != "unknown" or not self.asked.unchecked}
         self.done.warnings.extend(f"{', '.join(tags)} of {settled[image]} did not move: {verdict.reason}" for image, verdict in refused.items())
         images = tuple(Image(Reference.parse(image), settled[image], tags) for image in wrong if image not in refused)

@@ -35,11 +35,11 @@ def serving_attach(params: dict[str, Any], check_mode: bool, progress: Progress)
 
 def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> Admitted:
     params = plain(params, "options")
-    scene, now = ReleaseState.read(params["store"], params["scope"]), utc_now()
-    listing = Listing(scene, params.get("admission"), now, check_mode, progress)
+    state, now = ReleaseState.read(params["store"], params["scope"]), utc_now()
+    listing = Listing(state, params.get("admission"), now, check_mode, progress)
     if params.get("settle"):
         return Admitted(listing.settle(), listing.warnings)
-    admission = Admission(scene, now, started, check_mode, listing)
+    admission = Admission(state, now, started, check_mode, listing)
     if params["revision"]:
         return admission.rollback(params["revision"])
     if not params["definitions"]:
