@@ -7,6 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from enum import Enum, auto
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, Rejected, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
@@ -22,11 +23,23 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import migration
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
+Entries = dict[str, Entry]
+"""The services of a release, by name."""
+
 
 @dataclass(frozen=True)
 class Admitted:
     changed: bool = False
     warnings: list[str] = field(default_factory=list)
+
+
+class _Match(Enum):
+    """The result of comparing a service of a release with the one that serves."""
+
+    SAME = auto()
+    DIFFERENT = auto()
+    UNPROVEN = auto()
+    """There is nothing to compare with. The service passes with a warning, and its description is not kept."""
 
 
 class Admission:
@@ -66,7 +79,7 @@ class Admission:
         if promotes:
             entries = self._promoted(entries, served, definitions)
         elif state.promoted:
-            entries = self._kept(entries, served, definitions)
+            entries = self._unpromoted(entries, served, definitions)
         elif state.doubt and state.rejections.trust and not state.rejections.unchecked:
             raise Unreachable(f"nothing was released, because it is unknown whether {state.environment} has received a promotion: {state.doubt}; {UNCHECKED}")
         stores = not self._check and self._purpose != "render"
@@ -102,38 +115,63 @@ class Admission:
 
     # -- descriptions
 
-    def _promoted(self, entries: Mapping[str, Entry], served: Mapping[str, Served], definitions: Sequence[Object]) -> dict[str, Entry]:
+    def _promoted(self, entries: Entries, served: Mapping[str, Served], definitions: Sequence[Object]) -> Entries:
         """The gates have answered for the plan, which shows every change of the manifests."""
         promotion, found = Promotion.of(self._state.scope["promotion"]), {}
         for name, each in entries.items():
             before = served.get(name)
-            if each.tag and promotion.covers(name) and not (promotion.back and before and before.entry and before.entry.bypass and _same(each, before)):
+            kept_bypass = before.entry.bypass if before and before.entry and _same(each, before) else {}
+            # A rollback that leaves a checkout as it is does not make it a promoted version.
+            if each.tag and promotion.covers(name) and not (promotion.back and kept_bypass):
                 found[name] = replace(each, promoted=True)
                 continue
             if each.tag and before and before.entry is None and not self._fits(name, before, definitions):
                 self._warnings.append(f"no score.yaml of {name} {before.label} was kept, so that of the checkout is used: check the plan")
-            found[name] = replace(each, promoted=self._state.promoted, bypass=before.entry.bypass if before and before.entry and _same(each, before) else {})
+            found[name] = replace(each, promoted=self._state.promoted, bypass=kept_bypass)
         return found
 
-    def _kept(self, entries: Mapping[str, Entry], served: Mapping[str, Served], definitions: Sequence[Object]) -> dict[str, Entry]:
-        """Admit what serves. Anything else is a checkout, which needs a bypass."""
-        unknown = [name for name, each in entries.items() if name in served and served[name].entry is None and served[name].image == each.image]
-        fits = {name: self._fits(name, served[name], definitions) for name in unknown}
-        if self._purpose == "render" and not self._state.kept.entries:  # the ledger of an earlier release of Slipway has only the promoted services
-            fits |= dict.fromkeys(entries.keys() - served.keys())
-        unproven = [name for name in sorted(fits) if fits[name] is None]
-        self._warnings += [f"no score.yaml of {name} was kept, so that of the checkout is used: check the commit" for name in unproven]
-        same = {name for name, each in entries.items() if (fits[name] is not False if name in fits else name in served and _same(each, served[name]))}
-        others = sorted({*entries, *served} - same)
-        if others and self._purpose != "checkout":
-            raise Denied(self._refusal(others, [name for name in others if name in served and served[name].entry is None]))
-        built = sorted(each.image for each in entries.values() if each.tag)
-        granted = bypass.granted(self._state.rejections, built, self._now, self._started) if others else {}
-        found = {name: replace(each, promoted=True) for name, each in entries.items() if name not in unproven}
-        for name, each in found.items():
-            before = served[name].entry if name in same else None
-            found[name] = replace(each, bypass=before.bypass if before else {} if name in same else granted.get(each.image) or granted[built[0]])
-        return found
+    def _unpromoted(self, entries: Entries, served: Mapping[str, Served], definitions: Sequence[Object]) -> Entries:
+        """Admit what serves already. A changed, added or removed service comes from a checkout, and needs a bypass."""
+        matches = {name: self._match(entry, served.get(name), definitions) for name, entry in entries.items()}
+        for name in sorted(name for name in entries if matches[name] is _Match.UNPROVEN):
+            warning = f"no score.yaml of {name} was kept, so that of the checkout is used: check the commit"
+            self._warnings.append(warning)
+
+        different = {name for name in entries if matches[name] is _Match.DIFFERENT}
+        removed = served.keys() - entries.keys()
+        changes = sorted(different | removed)
+        if changes and self._purpose != "checkout":
+            raise Denied(self._refusal(changes, served))
+        bypasses = self._require_bypasses(entries) if changes else {}
+
+        admitted = {}
+        for name, entry in entries.items():
+            if matches[name] is _Match.SAME:
+                kept = served[name].entry
+                admitted[name] = replace(entry, promoted=True, bypass=kept.bypass if kept else {})
+            elif matches[name] is _Match.DIFFERENT:
+                admitted[name] = replace(entry, promoted=True, bypass=bypasses[name])
+        return admitted
+
+    def _match(self, entry: Entry, served: Served | None, definitions: Sequence[Object]) -> _Match:
+        if served is None:
+            # The ledger of an earlier release of Slipway has only the promoted services.
+            only_ledger = self._purpose == "render" and not self._state.kept.entries
+            return _Match.UNPROVEN if only_ledger else _Match.DIFFERENT
+        if served.entry is not None:
+            return _Match.SAME if _same(entry, served) else _Match.DIFFERENT
+        if served.image != entry.image:
+            return _Match.DIFFERENT
+        # No score.yaml of it was kept, so only the manifests can tell.
+        fits = self._fits(entry.service, served, definitions)
+        return {True: _Match.SAME, False: _Match.DIFFERENT, None: _Match.UNPROVEN}[fits]
+
+    def _require_bypasses(self, entries: Entries) -> dict[str, Mapping[str, str]]:
+        """Return the bypass of each service. Raise ``Denied`` unless every built image has one."""
+        built = sorted(entry.image for entry in entries.values() if entry.tag)
+        granted = bypass.granted(self._state.rejections, built, self._now, self._started)
+        # A service without a build has no image that a bypass could name, so it shares that of another.
+        return {name: granted.get(entry.image) or granted[built[0]] for name, entry in entries.items()}
 
     def _fits(self, name: str, served: Served, definitions: Sequence[Object]) -> bool | None:
         """Tell whether the checkout gives the manifests that serve, and so has their score.yaml. None if there are none to compare with."""
@@ -142,9 +180,9 @@ class Admission:
             return None
         return shape(running, name) == shape(definitions, name)
 
-    def _refusal(self, names: Collection[str], undescribed: Collection[str]) -> str:
+    def _refusal(self, names: Collection[str], served: Mapping[str, Served]) -> str:
         site, start = self._started.command("site"), f"nothing was released: {self._state.environment} receives promotions"
-        if undescribed:
+        if undescribed := [name for name in names if name in served and served[name].entry is None]:
             return (
                 f"{start}, but no score.yaml of {', '.join(undescribed)} was kept, and this checkout gives other manifests than those that run. Run this once "
                 f"from the commit that was promoted, which keeps its score.yaml; or promote a version, also the same one: {self._started.command('promote')}"
