@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -49,14 +49,21 @@ def back(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Ser
     for name in wanted.keys() - {each.name for each in listed}:
         found.items[name] = _item(state, name, heirs.get(name, ""), listed, found.kept.get(name), bool(earlier.get(name)))
     if "" in promotion.version:
-        version = promotion.version[""]
-        found.asked = {"version": version, "service": promotion.service, "removes": removes}
-        taken.warnings += [f"{heir} gets its earlier name {name} back, with its data" for name, heir in heirs.items()]
-        if gone := [name for name in removes if name not in heirs.values()]:
-            taken.warnings.append(f"the rollback removes {', '.join(gone)}, which {version} did not have; the data stays. To return a single service, name it")
-        if not promotion.sources and promotion.candidate != version:
-            taken.warnings.append(f"the candidate {promotion.candidate} has no effect, because a rollback takes its images from the record of {version}")
+        found.asked = {"version": promotion.version[""], "service": promotion.service, "removes": removes}
+        taken.warnings += _consequences(promotion, removes, heirs)
     return found
+
+
+def _consequences(promotion: Promotion, removes: Sequence[str], heirs: Mapping[str, str]) -> Iterator[str]:
+    """Warn of the effects of a rollback by version that its requester may not expect."""
+    version = promotion.version[""]
+    yield from (f"{heir} gets its earlier name {name} back, with its data" for name, heir in heirs.items())
+    if gone := [name for name in removes if name not in heirs.values()]:
+        advice = "To return a single service, name it"
+        yield f"the rollback removes {', '.join(gone)}, which {version} did not have; the data stays. {advice}"
+    if not promotion.sources and promotion.candidate != version:
+        why = f"a rollback takes its images from the record of {version}"
+        yield f"the candidate {promotion.candidate} has no effect, because {why}"
 
 
 def without_records(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion) -> dict[str, Served]:

@@ -48,7 +48,7 @@ def granted(asked: Rejections, images: Sequence[str], now: datetime, started: St
 def _shut(asked: Rejections, rules: Policy, trust: Trust, image: str, connect: Connect, now: datetime) -> tuple[Fact | None, list[Verdict]]:
     """Return the bypass of an image, and the verdicts that stay against it."""
     candidate, named = asked.candidate(image), Reference.parse(image)
-    facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
+    facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules).facts
     opened = bypass.read(rules.bypass, candidate, facts, now)
     why = "; ".join(filter(None, (*opened.ignored, facts.why_unknown(FACTS, candidate.digest))))
     wanted = rules.part(signatures.Signatures)

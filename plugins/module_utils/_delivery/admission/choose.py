@@ -99,18 +99,23 @@ def _keeping(state: ReleaseState, listed: Sequence[Listed], kept: Mapping[str, S
     names = {each.name for each in listed}
     new = sorted(name for name in names - set(kept) if name and keeps_all)
     unlisted = sorted(set(entries) - names)
-    notes = [
-        f"{state.environment} receives promotions, so this run keeps {', '.join(f'{name} {each.label}' for name, each in kept.items())}, each with the "
-        "score.yaml of its promotion; the inventory's settings apply",
-        *(f"{name} is left out until it is promoted" for name in new),
-        *(f"{name} is not in slipway_services; it stays until a promotion of all services removes it" for name in unlisted),
-    ]
     return Chosen(
         ["" if each.name in new else paths.get(each.name, str(each.item.get("source") or each.path)) for each in listed],
         [{**entries[name].item, "name": name, "source": paths[name]} for name in unlisted],
         {name: {"reference": each.image, "tag": each.tag} for name, each in kept.items() if each.tag},
         {name: image for each in entries.values() for name, image in each.imported.items()},
         keeps_all,
-        notes=notes if keeps_all else [],
+        notes=_notes(state.environment, kept, new, unlisted) if keeps_all else [],
         warnings=warnings,
     )
+
+
+def _notes(environment: str, kept: Mapping[str, Served], new: Sequence[str], unlisted: Sequence[str]) -> list[str]:
+    services = ", ".join(f"{name} {each.label}" for name, each in kept.items())
+    how = "each with the score.yaml of its promotion; the inventory's settings apply"
+    stays = "it stays until a promotion of all services removes it"
+    return [
+        f"{environment} receives promotions, so this run keeps {services}, {how}",
+        *(f"{name} is left out until it is promoted" for name in new),
+        *(f"{name} is not in slipway_services; {stays}" for name in unlisted),
+    ]

@@ -8,7 +8,7 @@ The list follows from the history and the inventory, so the next run corrects wh
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from itertools import chain
@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, built_images
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, signatures
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
@@ -82,21 +82,26 @@ class Listing:
         # Only the first list takes images from the history or the tree, which others can write, too.
         asked = [*kept, running, manifests] if old is None else [manifests]
         new = [image for image in images_in(chain(*asked)) if image not in (old or ())]
-        distrusted = self._distrusted(new, {each.image for release in asked for each in versions(release).values() if each.tag})
-        waiting = distrusted.keys() & images_in(running) if old is None else set()
-        if refused := [f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted.keys() - waiting]:
-            raise Untrusted(
-                f"nothing was released, because {state.environment} admits only images that a key of its policy has signed: {'; '.join(refused)}\n"
-                "  Promote a signed version, or build with such a key as promotion_builder."
-            )
-        if waiting:  # neither its pods nor the restore after a failed release could start
-            why = "; ".join(f"{image} runs, with {distrusted[image]}" for image in sorted(waiting))
-            self.warnings += [f"the cluster admits every image in {self._namespace} until a signed release serves: {why}"] if manifests else []
+        distrusted = self._distrusted(new, asked)
+        if not self._may_list(manifests, distrusted, running if old is None else ()):
             return False
         images = list(dict.fromkeys([*(old or ()), *(image for image in new if image not in distrusted), *self._helpers]))
         needed = {*images_in([*running, *manifests]), *self._helpers}
         # A rollback may not have the Lease yet, and another run may just have listed its images.
         return self._write(client, old, self._pruned(client, images, needed, set(images if back else images_in(chain(*kept)))))
+
+    def _may_list(self, manifests: Sequence[Object], distrusted: Mapping[str, str], running: Sequence[Object]) -> bool:
+        """Raise ``Untrusted`` for a distrusted image of the release. If one is ``running``, the first list waits."""
+        waiting = distrusted.keys() & images_in(running)
+        if refused := [f"{image}: {distrusted[image]}" for image in images_in(manifests) if image in distrusted.keys() - waiting]:
+            raise Untrusted(
+                f"nothing was released, because {self.state.environment} admits only images that a key of its policy has signed: {'; '.join(refused)}\n"
+                "  Promote a signed version, or build with such a key as promotion_builder."
+            )
+        if waiting:  # neither its pods nor the restore after a failed release could start
+            why = "; ".join(f"{image} runs, with {distrusted[image]}" for image in sorted(waiting))
+            self.warnings += [f"the cluster admits every image in {self._namespace} until a signed release serves: {why}"] if manifests else []
+        return not waiting
 
     def _pruned(self, client: Client, images: Sequence[str], needed: set[str], kept: set[str]) -> list[str]:
         """In a full list, the oldest of the ``kept`` images make room. A rollback lists them again."""
@@ -122,7 +127,7 @@ class Listing:
         before = keys if old is None else set(map(key, old))
         return admission.write(client, self._namespace, objects, [image for image in images if key(image) not in before], self.check, self.progress)
 
-    def _distrusted(self, images: Sequence[str], built: Collection[str]) -> dict[str, str]:
+    def _distrusted(self, images: Sequence[str], releases: Sequence[Sequence[Object]]) -> dict[str, str]:
         """Return the reason for each built image that the policy's keys do not vouch for. In check mode, the images may not be there yet."""
         asked = self.state.rejections if images and not self.check else None
         if asked is None or asked.rules is None:
@@ -131,6 +136,7 @@ class Listing:
         if trust is None:
             self.warnings.append(f"images are admitted without a look at their signatures, because keys of the policy of {asked.environment} do not exist")
             return {}
+        built = {image for release in releases for image in built_images(release).values()}
         if foreign := [image for image in images if image not in built and image not in self._helpers]:
             self.warnings.append(f"these images are admitted without a signature, because a service names them and does not build them: {', '.join(foreign)}")
         wanted = rules.part(signatures.Signatures) or signatures.Signatures(frozenset(rules.keys), 1)
@@ -138,7 +144,7 @@ class Listing:
         with asked.connect() as connect:
             for image in (each for each in images if each in built):
                 candidate, named = asked.candidate(image), Reference.parse(image)
-                facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules, lambda _: ()).facts
+                facts = gather(candidate, [ImageRepository(connect(named.registry), named.repository)], [], trust, rules).facts
                 (verdict,) = bypass.apply([signatures.gate(wanted, candidate, facts, self.now)], bypass.read(rules.bypass, candidate, facts, self.now))
                 found |= {image: verdict.reason} if verdict.outcome != "allow" else {}
         return found

@@ -19,12 +19,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import time
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.ecr import is_ecr
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_tag
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, built_images
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements, stays
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import UNCHECKED, Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
@@ -72,12 +72,12 @@ class Course:
     @classmethod
     def of(cls, revisions: Sequence[Revision], now: datetime) -> Course:
         current = history.current(revisions)
-        runs, leaving = _built(current.manifests if current else ()), dict[str, datetime]()
+        runs, leaving = built_images(current.manifests if current else ()), dict[str, datetime]()
         for each in reversed(history.pending(revisions)):
-            coming = _built(history.standing(revisions, [each])).values()
+            coming = built_images(history.standing(revisions, [each])).values()
             leaving |= {image: _created(each, now) for image in runs.values() if image not in coming}
         served = (each for each in revisions if each.status in (history.DEPLOYED, history.SUPERSEDED))
-        return cls(runs, leaving, [(each, set(_built(each.manifests).values())) for each in served])
+        return cls(runs, leaving, [(each, set(built_images(each.manifests).values())) for each in served])
 
     @property
     def release(self) -> str:
@@ -221,7 +221,7 @@ class _Run:
 
     def before(self) -> list[str]:
         state, revision = self.state, self.params["revision"]
-        coming = _built(history.chosen(state.revisions, revision).manifests if revision else flatten(self.params["definitions"])).values()
+        coming = built_images(history.chosen(state.revisions, revision).manifests if revision else flatten(self.params["definitions"])).values()
         # A cluster that pulls its state may be out of reach.
         course = Course({image: image for image in self._known()}) if state.scope["pulls"] else self._course()
         leaving = {image: course.leaving.get(image, self.now) for image in course.runs.values() if image not in coming}
@@ -299,11 +299,8 @@ class _Run:
         for tag in tags:
             check_tag(tag)
         settled = {image: Reference.parse(f"{to}/{service}") for service, image in course.runs.items() if image not in course.leaving and self._is_own(image)}
-        with self.asked.connect() as connect:
-            shown = {image: [connect(at.registry).find(at.repository, tag) for tag in tags] for image, at in settled.items()}
-        wrong = [image for image, found in shown.items() if any(each is None or not image.endswith(f"@{each.digest}") for each in found)]
-        refused = self.state.rejections.verdicts(wrong, self.now) if wrong else {}
-        refused = {image: verdict for image, verdict in refused.items() if verdict.code != "unknown" or not self.asked.unchecked}
+        wrong = self._untagged(settled, tags)
+        refused = self._refused(wrong) if wrong else {}
         self.done.warnings.extend(f"{', '.join(tags)} of {settled[image]} did not move: {verdict.reason}" for image, verdict in refused.items())
         images = tuple(Image(Reference.parse(image), settled[image], tags) for image in wrong if image not in refused)
         moved = promote(Request(images, access(self.asked.reached), moving_tags=frozenset(tags))).images if images else ()
@@ -311,13 +308,22 @@ class _Run:
         hint = "; on ECR, list each moving tag in registry_mutable_tags" if is_ecr(to.partition("/")[0]) else ""
         return [each.msg + hint for each in moved if each.reason]
 
+    def _untagged(self, places: Mapping[str, Reference], tags: Sequence[str]) -> list[str]:
+        """Return the images at which one of the tags in their place does not point."""
+        wrong = []
+        with self.asked.connect() as connect:
+            for image, at in places.items():
+                found = [connect(at.registry).find(at.repository, tag) for tag in tags]
+                if any(each is None or not image.endswith(f"@{each.digest}") for each in found):
+                    wrong.append(image)
+        return wrong
+
+    def _refused(self, images: Sequence[str]) -> dict[str, Verdict]:
+        verdicts = self.state.rejections.verdicts(images, self.now)
+        return {image: each for image, each in verdicts.items() if each.code != "unknown" or not self.asked.unchecked}
+
 
 _STEPS: Mapping[str, Callable[[_Run], list[str]]] = {"before": _Run.before, "after": _Run.after, "teardown": _Run.teardown}
-
-
-def _built(manifests: Iterable[Object]) -> dict[str, str]:
-    """Return the images of the services that have versions."""
-    return {name: each.image for name, each in versions(manifests).items() if each.tag}
 
 
 def _name(revision: Revision) -> str:

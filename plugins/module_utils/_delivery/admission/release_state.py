@@ -180,6 +180,11 @@ def versions(manifests: Iterable[Object]) -> dict[str, Served]:
     }
 
 
+def built_images(manifests: Iterable[Object]) -> dict[str, str]:
+    """Return the images of the services that have versions."""
+    return {name: each.image for name, each in versions(manifests).items() if each.tag}
+
+
 def shape(manifests: Iterable[Object], service: str) -> str:
     """Hash the objects of a service, without what replicas, flags, callers and versions of secrets change. A ConfigMap's name has a hash of its content."""
     found = []

@@ -7,7 +7,7 @@ A change of score.yaml alone can give a second release with the same digest. Eac
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
@@ -45,6 +45,11 @@ def signed(policy: Policy, facts: Iterable[Fact], tag: str, is_checkout: Callabl
     for fact in said:
         if fact.type == "promoted" and fact.by in policy.upstream.by and fact.predicate["after"].get("version") == tag:
             return Signed(_description(fact) if _description(fact) in good else "")
+    return _of_another_tag(good, is_checkout, waits)
+
+
+def _of_another_tag(good: Mapping[str, Fact], is_checkout: Callable[[str], bool], waits: bool) -> Signed:
+    """Choose among the descriptions that passed: that of the checkout, or else the newest."""
     newest = sorted(good, key=lambda each: good[each].time, reverse=True)
     if same := next(filter(is_checkout, newest), ""):
         return Signed(same)
@@ -61,16 +66,18 @@ def about(policy: Policy, facts: Facts, digest: str, description: str) -> Facts:
     upstream = policy.upstream_name
     said = [fact for kind in ("promoted", "verified", "running") for fact in facts.of(kind, digest, {upstream})]
     others = [fact for fact in said if _description(fact) not in ("", description)]
-    passes = [fact for fact in said if fact.type == "verified" and passed(fact)]
+    passes = list(filter(passed, facts.of("verified", digest, {upstream})))
     own = [fact for fact in passes if _description(fact) == description]
-    trusted = [fact.time for fact in own if fact.by in verifiers(policy)]
-    last = max(trusted, default=None)
+    last = max((fact.time for fact in own if fact.by in verifiers(policy)), default=None)
+    earlier, later = _around(others, last) if last else ([], [])
     # If the description has come back, its time there begins anew.
-    begin = max((fact.time for fact in others if last and fact.time < last), default=None)
-    dropped = [fact for fact in passes if fact not in own or (begin and fact.time <= begin)]
+    dropped = [fact for fact in passes if fact not in own or any(fact.time <= other.time for other in earlier)]
     facts = replace(facts, facts=tuple(fact for fact in facts.facts if fact not in dropped))
-    later = [fact for fact in others if last and fact.time >= last]
     return _ended(facts, upstream, digest, later) if later else facts
+
+
+def _around(facts: Sequence[Fact], time: datetime) -> tuple[list[Fact], list[Fact]]:
+    return [fact for fact in facts if fact.time < time], [fact for fact in facts if fact.time >= time]
 
 
 def _ended(facts: Facts, upstream: str, digest: str, later: Sequence[Fact]) -> Facts:

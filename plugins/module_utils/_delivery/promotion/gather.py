@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 
@@ -13,18 +13,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions im
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import Scheme
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
-    FACTS,
-    RELEASES,
-    RUNNING_SCANS,
-    SIGNATURES,
-    TAGS,
-    Candidate,
-    Facts,
-    Release,
-    Stay,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, model
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import digests_needed
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, RELEASES, SIGNATURES, TAGS, Candidate, Facts, Release, Stay
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import environments, statements, stays
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment
@@ -60,44 +51,65 @@ def gather(
     looked: Sequence[Environment],
     trust: Trust,
     policy: Policy,
-    needed: Callable[[Facts], Collection[str]],
 ) -> Gathered:
-    """Collect all facts. ``places``: source and destination of the candidate. ``needed``: returns further digests whose statements are needed.
-
-    Deployments and promotions count only if their signer is trusted to record them in that environment (``Policy.recorders``).
-    """
+    """Collect all facts. ``places``: source and destination of the candidate."""
     tags, unknown = _tags(candidate, places, policy.versions.scheme)
-    first = _read(candidate.digest, places, trust, candidate.upstream)
-    digests = [digest for digest in needed(Facts(facts=first.facts, tags=tags, unknown=unknown)) if digest != candidate.digest]
+    read = {candidate.digest: _read(candidate.digest, places, trust, candidate.upstream)}
+    rivals = digests_needed(policy, candidate.version, candidate.digest, tags)[1:]
     with ThreadPoolExecutor(_PARALLEL) as pool:
-        read = [first, *pool.map(lambda digest: _read(digest, places, trust, candidate.upstream), digests)]
-    said = [fact for one in read for fact in one.facts]
-    foreign = [fact for fact in said if fact.type in (*environments.RUNS, stays.CLAIM) and fact.by not in policy.recorders(fact.environment)]
-    facts = [fact for fact in said if fact not in foreign]
-    recorded = [fact for environment in looked for fact in environments.of_service(environment.records, candidate.service)]
-    # The ledger has the same records, with more reliable times.
-    facts = [fact for fact in facts if fact.predicate not in [one.predicate for one in recorded if one.digest == fact.digest]] + recorded
-    for one in read:
+        read |= zip(rivals, pool.map(lambda each: _read(each, places, trust, candidate.upstream), rivals), strict=True)
+    facts, ignored = _trusted([fact for one in read.values() for fact in one.facts], policy)
+    facts = _with_records(facts, looked, candidate.service)
+    for one in read.values():
         unknown |= one.unknown
+        ignored += one.ignored
     releases: dict[str, Release] = {}
     for environment in looked:
         if environment.unknown:
             unknown[f"{RELEASES}:{environment.name}"] = environment.unknown
         elif release := environments.release_of(environment, candidate.service, facts):
             releases[environment.name] = release
-    if compared := _compared(candidate, policy, releases, digests):
+    if compared := _compared(candidate, policy, releases, rivals):
         running = _read(compared, places, trust)
         facts += [fact for fact in running.facts if fact.type in findings.TYPES and fact.digest == compared]
         unknown |= running.unknown
     signatures, why = _signatures(candidate.digest, places, trust)
     unknown |= {f"{SIGNATURES}:{candidate.digest}": why} if why else {}
-    ignored = [f"{fact.reference}: {fact.by} may not state {fact.type!r} for {fact.environment}" for fact in foreign]
-    ignored += [text for one in read for text in one.ignored] + [f"{one.reference}: {one.problem}" for one in signatures if one.problem]
+    ignored += [f"{one.reference}: {one.problem}" for one in signatures if one.problem]
     ordered = tuple(sorted(facts, key=lambda fact: (fact.time, fact.reference)))
+    found = Facts(ordered, signatures, releases, tags, unknown, stays=_stays(candidate, read, ordered, looked))
+    return Gathered(found, tuple(dict.fromkeys(ignored)))
+
+
+def _trusted(said: Sequence[Fact], policy: Policy) -> tuple[list[Fact], list[str]]:
+    """Return the facts that count, and why others do not: only an environment's recorders may say what it runs."""
+    facts, ignored = [], []
+    for fact in said:
+        if fact.type in (*environments.RUNS, stays.CLAIM) and fact.by not in policy.recorders(fact.environment):
+            ignored.append(f"{fact.reference}: {fact.by} may not state {fact.type!r} for {fact.environment}")
+        else:
+            facts.append(fact)
+    return facts, ignored
+
+
+def _with_records(facts: Sequence[Fact], looked: Sequence[Environment], service: str) -> list[Fact]:
+    """Add the records of the ledgers. They replace their copies at the images, whose times are less reliable."""
+    recorded = [fact for each in looked for fact in environments.of_service(each.records, service)]
+    known = [(fact.digest, fact.predicate) for fact in recorded]
+    return [fact for fact in facts if (fact.digest, fact.predicate) not in known] + recorded
+
+
+def _stays(
+    candidate: Candidate,
+    read: Mapping[str, _Read],
+    facts: Sequence[Fact],
+    looked: Sequence[Environment],
+) -> dict[str, Stay]:
     upstream = next((each for each in looked if each.name == candidate.upstream), None)
-    told = zip((candidate.digest, *digests), read, strict=True) if upstream else ()
-    found = {digest: stay for digest, one in told if upstream and (stay := _stay(digest, one.notices, ordered, upstream, candidate.service))}
-    return Gathered(Facts(ordered, signatures, releases, tags, unknown, stays=found), tuple(dict.fromkeys(ignored)))
+    if upstream is None:
+        return {}
+    found = {digest: _stay(digest, one.notices, facts, upstream, candidate.service) for digest, one in read.items()}
+    return {digest: stay for digest, stay in found.items() if stay}
 
 
 def _stay(digest: str, notices: Sequence[Notice], facts: Sequence[Fact], upstream: Environment, service: str) -> Stay | None:
@@ -117,7 +129,7 @@ def _stay(digest: str, notices: Sequence[Notice], facts: Sequence[Fact], upstrea
 def _compared(candidate: Candidate, policy: Policy, releases: Mapping[str, Release], read: Collection[str]) -> str:
     """Return the running digest if a gate needs its scans, and they were not read yet."""
     running = releases.get(candidate.environment)
-    wanted = policy.needs(RUNNING_SCANS) and not candidate.rollback
+    wanted = policy.needs(model.RUNNING_SCANS) and not candidate.rollback
     return running.digest if wanted and running and running.digest not in (candidate.digest, *read) else ""
 
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import datetime
 
@@ -26,8 +27,7 @@ def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: S
     """
     given = named(image, "the image")
     digest = str(connect(given.registry).manifest(given.repository, str(given.digest or given.tag)).digest)
-    part = asked.rules.rejected if asked.rules else rejected.Rejected()
-    part = part if asked.trust else replace(part, lifters=frozenset())
+    part = _rules(asked)
     _check_key(asked, signer)
     applies = None if everywhere else {"", asked.environment, asked.rules.upstream_name if asked.rules else ""}
     wanted: list[say.StatementSpec] = []
@@ -37,14 +37,11 @@ def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: S
     for place in _places(given, Digest.parse(digest), asked):
         judged = rejected.judged(part, _read(asked, place, connect), digest, applies)
         standing, ever_rejected = [each for each, lift in judged if lift is None], ever_rejected or bool(judged)
-        # Without a policy's keys, a name proves nothing.
-        signed = _read(asked if asked.trust else replace(asked, trust=Trust({signer.name: signer.public_key})), place, connect) if standing else Facts()
-        own = {rejected.name_of(each): each for each in standing if each in signed.facts and rejected.may_lift(part, signer.name, each)}
+        own = _own(standing, asked, signer, place, connect) if standing else {}
         lifted, stay = lifted | own, stay | {rejected.name_of(each): each for each in standing if rejected.name_of(each) not in own}
         if own:
             wanted.append(say.StatementSpec("lifted", str(place), {"reason": reason, "rejections": sorted(own), "key": pem(signer.public_key)}))
-    rest = [f"{rejected.told(each)}; only the key of {names({each.by, *part.lifters})} can lift that" for each in stay.values()]
-    rest += [f"on the policy's reject list, by {each.by}: {each.reason}; remove it from gates.rejected" for each in part.entries if each.digest == digest]
+    rest = list(_staying(stay.values(), part, digest))
     if not wanted and rest:
         raise InvalidInput(f"{signer.name} can lift no rejection of {short(digest)}. It is {'. It is '.join(rest)}")
     if not ever_rejected:
@@ -54,6 +51,27 @@ def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: S
     return replace(
         done, lifted=[f"{short(digest)} was {rejected.told(each)}" for each in lifted.values()], warnings=[f"{short(digest)} stays {text}" for text in rest]
     )
+
+
+def _rules(asked: Rejections) -> rejected.Rejected:
+    part = asked.rules.rejected if asked.rules else rejected.Rejected()
+    return part if asked.trust else replace(part, lifters=frozenset())
+
+
+def _own(found: list[Fact], asked: Rejections, signer: Signer, place: Reference, connect: Connect) -> dict[str, Fact]:
+    """Return the rejections that the signer may lift, by name. Without a policy's keys, a name proves nothing."""
+    proving = asked if asked.trust else replace(asked, trust=Trust({signer.name: signer.public_key}))
+    signed, part = _read(proving, place, connect).facts, _rules(asked)
+    return {rejected.name_of(one): one for one in found if one in signed and rejected.may_lift(part, signer.name, one)}
+
+
+def _staying(rejections: Iterable[Fact], part: rejected.Rejected, digest: str) -> Iterator[str]:
+    """Say why the image stays rejected, and who can change that."""
+    for each in rejections:
+        yield f"{rejected.told(each)}; only the key of {names({each.by, *part.lifters})} can lift that"
+    for entry in part.entries:
+        if entry.digest == digest:
+            yield f"on the policy's reject list, by {entry.by}: {entry.reason}; remove it from gates.rejected"
 
 
 def _check_key(asked: Rejections, signer: Signer) -> None:

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import Forecast, digests_needed, evaluate, forecast, outcome
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import Forecast, evaluate, forecast, outcome
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import DRILLS, Candidate, Facts, Outcome, Verdict, deny, moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, load
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, drills, environments, sent, waiting
@@ -32,6 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.d
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
 Carry = Callable[[Sequence[Change]], Sequence[Mapping[str, Any]]]
+Verdicts = list[tuple[str, Verdict]]  # each with its service
 _COMMIT = re.compile(r"[0-9a-f]{7,64}")
 _LONGEST_NAME = 256
 _WAIT_FOR_BUILD = timedelta(days=7)
@@ -138,7 +139,7 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     trust = Trust.from_files(policy.keys)
     if request.signer:
         check_signer(request.signer, trust.only(policy.recorders(request.environment)), request.environment)
-    looked = {source.name: environments.look(source, trust.only(policy.recorders(source.name))) for source in _sources(request, policy)}
+    looked = _look(request, policy, trust)
     here = looked[request.environment]
     recorded = {str(one.statement.predicate.get("plan")) for one in here.records.records}
     request = _continued(request, recorded)
@@ -154,21 +155,58 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     drilled = _drilled(request, plan, here, trust) if policy.needs(DRILLS) else Facts()
     judged = [_judge(request, change, plan, policy, list(looked.values()), drilled, trust, connect, now) for change in plan.changes]
     effects = request.carry(plan.changes) if request.carry else ()
-    verdicts = [*((one.service, verdict) for one in judged for verdict in one.verdicts), *_refused(plan, since, effects)]
-    if request.commit:
-        verdicts = [(service, _awaited(verdict)) for service, verdict in verdicts]
-    rejected = any(verdict.gate == "rejected" and verdict.outcome == "deny" for _, verdict in verdicts)
-    stands = not request.saved and not rejected and not _text(request.manifests) and _stands(today, here)
-    if stands and request.begun and request.begun.plan.hash in recorded and _images(request.begun.plan) == _images(today):
+    verdicts = _verdicts(judged, _refused(plan, since, effects), bool(request.commit))
+    stands = _may_stand(request, verdicts) and _stands(today, here)
+    if stands and request.begun and _was_carried_out(request.begun.plan, today, recorded):
         return _recorded(request.begun)
+    made = _prepared(plan, verdicts, judged, effects, request.commit, now)
+    replaces = differs if not since and _has_waited(request, held, recorded) else ()
+    return replace(made, changed_since=since, stands=stands, replaces=replaces)
+
+
+def _look(request: Request, policy: Policy, trust: Trust) -> dict[str, Environment]:
+    """Read the environments. The previous one is known by statements if it has no source."""
+    sources = list(request.sources)
+    if policy.upstream_name and all(source.name != policy.upstream_name for source in sources):
+        sources.append(Source(policy.upstream_name))
+    return {source.name: environments.look(source, trust.only(policy.recorders(source.name))) for source in sources}
+
+
+def _verdicts(judged: Sequence[_Judged], refused: Verdicts, in_pipeline: bool) -> Verdicts:
+    verdicts = [*((one.service, verdict) for one in judged for verdict in one.verdicts), *refused]
+    return [(service, _awaited(verdict)) for service, verdict in verdicts] if in_pipeline else verdicts
+
+
+def _may_stand(request: Request, verdicts: Verdicts) -> bool:
+    """Tell whether a request can be met already: it names no plan, changes no manifest, and has no rejected image."""
+    rejected = any(verdict.gate == "rejected" and verdict.outcome == "deny" for _, verdict in verdicts)
+    return not request.saved and not rejected and not _text(request.manifests)
+
+
+def _was_carried_out(begun: Plan, today: Plan, recorded: Collection[str]) -> bool:
+    return begun.hash in recorded and _images(begun) == _images(today)
+
+
+def _has_waited(request: Request, held: Saved | None, recorded: Collection[str]) -> bool:
+    kept = request.kept.saved if request.kept else None
+    return kept is not None and held is kept and kept.plan.is_built and kept.plan.hash not in recorded
+
+
+def _prepared(
+    plan: Plan,
+    verdicts: Verdicts,
+    judged: Sequence[_Judged],
+    effects: Sequence[Mapping[str, Any]],
+    commit: str,
+    now: datetime,
+) -> Prepared:
     worst = outcome([verdict for _, verdict in verdicts])
     told = [_verdict(service, verdict) for service, verdict in verdicts]
-    saved = Saved(plan, stamp(now), worst, told, [approval for one in judged for approval in one.approvals], effects, request.commit)
-    next_time, said = _forecast(judged, worst)
+    approvals = [approval for one in judged for approval in one.approvals]
+    saved = document(Saved(plan, stamp(now), worst, told, approvals, effects, commit))
     ignored = tuple(text for one in judged for text in one.ignored)
-    made = Prepared(document(saved), plan.hash, worst, next_time, said, since, False, ignored, _images(plan), _references(plan), _releases(plan), stands)
-    waited = request.kept is not None and held is request.kept.saved and held.plan.is_built and held.plan.hash not in recorded
-    return replace(made, replaces=differs if waited and not since else ())
+    images = _images(plan), _references(plan), _releases(plan)
+    return Prepared(saved, plan.hash, worst, *_forecast(judged, worst), (), False, ignored, *images)
 
 
 def _continued(request: Request, recorded: Collection[str]) -> Request:
@@ -229,7 +267,7 @@ def _described(change: Change, chosen: Mapping[str, str] | None) -> Change:
     return replace(change, description=chosen["description"]) if chosen else change
 
 
-def _refused(plan: Plan, since: Sequence[str], effects: Sequence[Mapping[str, Any]]) -> list[tuple[str, Verdict]]:
+def _refused(plan: Plan, since: Sequence[str], effects: Sequence[Mapping[str, Any]]) -> Verdicts:
     """Return verdicts that come from no gate: changes since the plan, and refusals of the registry, such as a tag that may not move. They are known before
     anything is changed, not half-way.
     """
@@ -256,22 +294,20 @@ def _check(request: Request, policy: Policy) -> None:
         if source.kubeconfig and not source.namespace:
             raise InvalidInput(f"environments, {source.name}: kubeconfig also needs namespace, the namespace of the release")
     for service in request.services:
-        with wrong_at(f"services, {service.name}, source {service.source!r}"):
-            Reference.parse(service.source)
-        with wrong_at(f"services, {service.name}, destination {service.destination!r}"):
-            place = Reference.parse(service.destination)
-        if place.tag or place.digest:
-            raise InvalidInput(f"{service.name}: write the destination as registry/repository, and its tags in tags: {service.destination}")
-        for tag in service.tags:
-            check_tag(tag)
-        if not version_of(service.tags, policy.versions.scheme):
-            raise InvalidInput(f"{service.name}: none of its tags ({', '.join(service.tags) or 'there are none'}) is a version: add one, such as v1.4.0")
+        _check_service(service, policy)
 
 
-def _sources(request: Request, policy: Policy) -> list[Source]:
-    """Return the sources, and add the previous environment, which is known by statements if it has no other source."""
-    named = {source.name for source in request.sources}
-    return [*request.sources, *([Source(policy.upstream_name)] if policy.upstream_name and policy.upstream_name not in named else [])]
+def _check_service(service: Service, policy: Policy) -> None:
+    with wrong_at(f"services, {service.name}, source {service.source!r}"):
+        Reference.parse(service.source)
+    with wrong_at(f"services, {service.name}, destination {service.destination!r}"):
+        place = Reference.parse(service.destination)
+    if place.tag or place.digest:
+        raise InvalidInput(f"{service.name}: write the destination as registry/repository, and its tags in tags: {service.destination}")
+    for tag in service.tags:
+        check_tag(tag)
+    if not version_of(service.tags, policy.versions.scheme):
+        raise InvalidInput(f"{service.name}: none of its tags ({', '.join(service.tags) or 'there are none'}) is a version: add one, such as v1.4.0")
 
 
 def _change(service: Service, policy: Policy, connect: Connect, waits: bool) -> Change:
@@ -325,11 +361,7 @@ def _judge(
     about = (change.service, place.repository, change.digest, plan.environment, plan.upstream, change.version)
     candidate = Candidate(*about, plan.requester, plan.hash, change.rollback, f"{bare(change.source)}@{change.digest}")
     places = list(dict.fromkeys((one.registry, one.repository) for one in (source, place)))
-
-    def needed(facts: Facts) -> tuple[str, ...]:
-        return digests_needed(policy, change.version, change.digest, facts.tags)
-
-    found = gather(candidate, [ImageRepository(connect(host), name) for host, name in places], looked, trust, policy, needed)
+    found = gather(candidate, [ImageRepository(connect(host), name) for host, name in places], looked, trust, policy)
     approvals = tuple(
         {"service": change.service, "by": fact.by, "time": stamp(fact.time), "expires": fact.predicate.get("expires"), "reference": fact.reference}
         for fact in sorted(found.facts.of("approved", change.digest, {plan.environment}), key=lambda fact: (fact.time, fact.by))

@@ -153,30 +153,43 @@ def _unjudged(found: Status) -> Status:
 
 def lines(result: Result) -> list[str]:
     """Format the status for a terminal."""
-    shown: list[str] = []
     listed = [(each.environment, one) for each in result.environments for one in each.services]
-    services = [
-        (name, one.service, one.version or _NEVER, short(one.digest), one.since or _NEVER, one.author or _NEVER, one.as_intended, _counted(one), one.healthy)
-        for name, one in listed
+    head = ("environment", "service", "version", "digest", "since", "by", "as intended", "pods", "healthy")
+    return [
+        *table.lines(head, [(name, *_row(one)) for name, one in listed]),
+        *(f"{each.environment} is {each.asleep}" for each in result.environments if each.asleep),
+        *(f"{name}/{one.service}: {text}" for name, one in listed for text in _remarks(one)),
+        *_further_tables(result.environments),
+        *_doubts(result),
     ]
-    shown += table.lines(("environment", "service", "version", "digest", "since", "by", "as intended", "pods", "healthy"), services)
-    shown += [f"{each.environment} is {each.asleep}" for each in result.environments if each.asleep]
-    shown += [f"{name}/{one.service}: {text}" for name, one in listed for text in _remarks(one)]
-    further = [(name, one.service, *row) for name, one in listed for row in _further(one)]
-    shown += ["", *table.lines(("processes of", "service", "name", "runs", "last run", "next run"), further)] if further else []
-    revisions = [
-        (each.environment, str(one.revision), one.status, one.created, one.author or _NEVER, one.change)
-        for each in result.environments
-        for one in each.releases
-    ]
-    shown += ["", *table.lines(("releases of", "revision", "status", "time", "by", "change"), revisions)] if revisions else []
-    waiting = [
-        (each.environment, one.service, one.version, one.gate, one.outcome, one.next_time or _NEVER, one.reason)
-        for each in result.environments
-        for one in each.waiting
-    ]
-    shown += ["", *table.lines(("waits for", "service", "version", "gate", "says", "next time", "why"), waiting)] if waiting else []
-    shown += [f"{each.environment}: no service is recorded" for each in result.environments if not each.services]
+
+
+def _row(one: Service) -> tuple[str, ...]:
+    release = one.version or _NEVER, short(one.digest), one.since or _NEVER, one.author or _NEVER
+    return one.service, *release, one.as_intended, _counted(one), one.healthy
+
+
+def _further_tables(found: Sequence[Status]) -> Iterator[str]:
+    processes, revisions, waiting = [], [], []
+    for each in found:
+        name = each.environment
+        processes += [(name, one.service, *row) for one in each.services for row in _further(one)]
+        for release in each.releases:
+            author = release.author or _NEVER
+            revisions.append((name, str(release.revision), release.status, release.created, author, release.change))
+        for one in each.waiting:
+            waiting.append((name, one.service, one.version, one.gate, one.outcome, one.next_time or _NEVER, one.reason))
+    for head, rows in (
+        (("processes of", "service", "name", "runs", "last run", "next run"), processes),
+        (("releases of", "revision", "status", "time", "by", "change"), revisions),
+        (("waits for", "service", "version", "gate", "says", "next time", "why"), waiting),
+    ):
+        yield from ["", *table.lines(head, rows)] if rows else []
+
+
+def _doubts(result: Result) -> list[str]:
+    """Return the lines about what is missing, unknown or not as intended."""
+    shown = [f"{each.environment}: no service is recorded" for each in result.environments if not each.services]
     shown += [f"{each.environment}: unknown: {each.unknown}" for each in result.environments if each.unknown]
     shown += [f"there are no gates: {result.missing_policy} does not exist"] if result.missing_policy else []
     pods = [pod for each in result.environments for one in each.services for pod in one.pods] + [p for each in result.environments for p in each.pods_of_nobody]
@@ -230,8 +243,15 @@ def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told
             seen = _see(Client.open(source.kubeconfig), source, told, bool(records), now)
         except SlipwayError as error:
             unknown = unknown or error.message
+    found = _compare(looked, seen, told, unknown, now)
+    done = {str(record.statement.predicate.get("plan")) for record in records}
+    return replace(found, waiting=tuple(one for path in plans for one in _waiting(path, source.name, done)))
+
+
+def _compare(looked: Environment, seen: _Seen, told: Told, unknown: str, now: datetime) -> Status:
+    """Compare what runs with what the records, the revisions and the commits intend."""
     serving, coming = released.serving(seen.revisions), released.coming(seen.revisions)
-    intended, uncovered = released.intended(records, serving, seen.bypasses)
+    intended, uncovered = released.intended(looked.records.records, serving, seen.bypasses)
     intended = {name: _committed(name, each) for name, each in told.committed.items()} | intended
     verdicts = running.judge(seen.pods, intended, {name: one.intended for name, one in coming.items()})
     services = []
@@ -242,16 +262,25 @@ def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told
             service = replace(service, as_intended=NO, reason=f"revision {serving[name].number} released {service.digest}, which no record or bypass covers")
         if (flagger := looked.services.get(name, {}).get("flagger", {})).get("reason") and not unknown:
             service = replace(service, as_intended=NO, reason=flagger["reason"])
-        healthy, why = _health(looked.services.get(name), [pod for pod in seen.pods if parts.service_of(pod) == name], now)
-        if seen.sleep.told and healthy == YES and not pods:
-            healthy, why = ASLEEP, seen.sleep.told
+        service = _with_health(service, looked.services.get(name), seen, now)
         bypass = seen.bypasses.get(serving[name].image, {}) if name in serving else {}
-        service = replace(service, healthy=healthy, health=why, bypass=dict(bypass), rollout=_rollout(name, coming.get(name), told))
+        service = replace(service, bypass=dict(bypass), rollout=_rollout(name, coming.get(name), told))
         services.append(_with_processes(service, looked.services.get(name, {}), [job for job in seen.cron if job.service == name]))
-    done = {str(record.statement.predicate.get("plan")) for record in records}
-    waiting = tuple(one for path in plans for one in _waiting(path, source.name, done))
     of_nobody = tuple(pod for pod in verdicts if all(pod.service != one.service for one in services))
-    return Status(source.name, unknown, tuple(services), of_nobody, waiting, released.releases(seen.revisions), seen.sleep.told)
+    releases = released.releases(seen.revisions)
+    return Status(looked.name, unknown, tuple(services), of_nobody, (), releases, seen.sleep.told)
+
+
+def _with_health(service: Service, live: Mapping[str, Any] | None, seen: _Seen, now: datetime) -> Service:
+    if live is None:
+        return service
+    ready, replicas = live["ready_replicas"], live["replicas"]
+    pods = [pod for pod in seen.pods if parts.service_of(pod) == service.service]
+    if problem := health.problem(ready, replicas, pods, now):
+        return replace(service, healthy=NO, health=problem)
+    if seen.sleep.told and not service.pods:
+        return replace(service, healthy=ASLEEP, health=seen.sleep.told)
+    return replace(service, healthy=YES, health=f"{ready} of {replicas} pods are ready")
 
 
 def _committed(service: str, commit: Mapping[str, Any]) -> Intended:
@@ -297,13 +326,6 @@ def _service(name: str, record: Intended | None, coming: Released | None, looked
     # In its last step, a rollout replaces the old version's Deployment.
     verdict, reason = _judge(record, looked, record.digest if coming and wanted == coming.intended.digest else wanted, pods, unknown)
     return Service(name, record.version, record.digest, stamp(record.since), record.signer, verdict, reason, tuple(pods), record.author or record.signer)
-
-
-def _health(live: Mapping[str, Any] | None, pods: Sequence[Mapping[str, Any]], now: datetime) -> tuple[str, str]:
-    if live is None:
-        return UNKNOWN, ""
-    problem = health.problem(live["ready_replicas"], live["replicas"], pods, now)
-    return (NO, problem) if problem else (YES, f"{live['ready_replicas']} of {live['replicas']} pods are ready")
 
 
 def _rollout(name: str, coming: Released | None, told: Told) -> dict[str, Any]:

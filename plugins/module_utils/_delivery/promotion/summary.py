@@ -31,28 +31,34 @@ _WEIGHTY = (*sorted(DATA_KINDS), "Deployment", "CronJob", "HTTPRoute", "Route")
 
 def rows(plan: Plan, pairs: Sequence[Pair]) -> list[tuple[str, str]]:
     """Return a label and a text for each line."""
-    maps = {side["metadata"]["name"]: side.get("data") or {} for pair in pairs for side in (pair.old, pair.new) if side.get("kind") == "ConfigMap"}
-    of_variables = {name for pair in pairs for side in (pair.old, pair.new) for each in _containers(side) for name in _sources(each)}
+    sides = [side for pair in pairs for side in (pair.old, pair.new)]
+    maps = {side["metadata"]["name"]: side.get("data") or {} for side in sides if side.get("kind") == "ConfigMap"}
     migrations = [pair for pair in pairs if _either(pair).get("kind") == "Job"]
-    told = {*(f"ConfigMap {name}" for name in of_variables), *map(_label, migrations)}
-    rest = _joined([pair for pair in pairs if _label(pair) not in told])
-    gone = [f"{_label(pair)}{' (its data stays)' if pair.old.get('kind') in DATA_KINDS else ''}" for pair in _by_weight(rest) if not pair.after]
-    added = [_label(pair) for pair in _by_weight(rest) if not pair.before]
-    renamed = {name: _OF_CONTENT.sub("", name) for name in maps}
-    changed = [(pair, _fields(plan, pair, renamed)) for pair in _by_weight(rest) if pair.before and pair.after]
-    others = [f"{_label(pair)} ({', '.join(fields)})" for pair, fields in changed if fields]
-    secrets, ended = _secrets(pairs), parts.deployments(pair.old for pair in pairs if pair.old and not pair.after)
-    heirs = list(_heirs(ended, parts.deployments(pair.new for pair in pairs if pair.new and not pair.before)))
-    return [
-        *([("data", some(heirs, "; "))] if heirs else []),
+    ended = parts.deployments(pair.old for pair in pairs if pair.old and not pair.after)
+    found = [
+        ("data", some(list(_heirs(ended, pairs)), "; ")),
         ("variables", some(list(_variables(plan, pairs, maps)), "; ", 2 * WIDTH) or "no change"),
-        *([("secrets", some(secrets, "; "))] if secrets else []),
+        ("secrets", some(_secrets(pairs), "; ")),
         ("migration", some(list(_migrations(migrations, ended)), "; ") or "none"),
         ("hosts", _hosts(pairs) or "no change"),
-        ("deletes", some(gone, width=2 * WIDTH) or "nothing"),
-        *([("adds", some(added))] if added else []),
-        *([("changes", some(others, width=2 * WIDTH))] if others else []),
+        *_objects(plan, pairs, {*_variable_maps(sides), *map(_label, migrations)}, maps),
     ]
+    return [(label, text) for label, text in found if text]
+
+
+def _objects(plan: Plan, pairs: Sequence[Pair], told: Collection[str], maps: Iterable[str]) -> list[tuple[str, str]]:
+    """Return the rows for the objects that no other row tells."""
+    renamed = {name: _OF_CONTENT.sub("", name) for name in maps}
+    gone, added, changed = [], [], []
+    for pair in _by_weight(_joined([pair for pair in pairs if _label(pair) not in told])):
+        if not pair.after:
+            gone.append(f"{_label(pair)}{' (its data stays)' if pair.old.get('kind') in DATA_KINDS else ''}")
+        if not pair.before:
+            added.append(_label(pair))
+        if pair.before and pair.after and (fields := _fields(plan, pair, renamed)):
+            changed.append(f"{_label(pair)} ({', '.join(fields)})")
+    deletes = some(gone, width=2 * WIDTH) or "nothing"
+    return [("deletes", deletes), ("adds", some(added)), ("changes", some(changed, width=2 * WIDTH))]
 
 
 def some(items: Sequence[str], between: str = ", ", width: int = WIDTH) -> str:
@@ -105,6 +111,10 @@ def _sources(container: Object) -> list[str]:
     return [each["configMapRef"]["name"] for each in container.get("envFrom") or () if "configMapRef" in each]
 
 
+def _variable_maps(manifests: Iterable[Object]) -> list[str]:
+    return [f"ConfigMap {name}" for one in manifests for each in _containers(one) for name in _sources(each)]
+
+
 def _as_promoted(plan: Plan, value: Any) -> Any:
     """Put the new digests in the place of the old ones, so that only other differences remain. Telemetry has their first twelve digits."""
     text = json.dumps(value)
@@ -121,20 +131,26 @@ def _variables(plan: Plan, pairs: Sequence[Pair], maps: Mapping[str, Object]) ->
         if not pair.before and pair.new.get("kind") in ("Deployment", "CronJob") and parts.process_of(pair.new):
             if own := _own(_values(pair.new, maps), _values(services.get(parts.service_of(pair.new), {}), maps)):
                 found[pair.new["metadata"]["name"]]["sets"] |= dict.fromkeys(own)
-            continue
-        if not (pair.new and (pair.old or (not pair.before and pair.new.get("kind") == "Deployment"))):
-            continue
-        old, new = (_as_promoted(plan, _values(side, maps)) for side in (pair.old, pair.new))
-        names = [name for name in {**new, **old} if old.get(name) != new.get(name)]
-        if pair.old and any(name.startswith(_UNSEEN) for name in names):  # a process begins or ends to share the variables of another
-            found[pair.new["metadata"]["name"]]["may differ in"] |= dict.fromkeys(name for name in names if not name.startswith(_UNSEEN))
-            continue
-        for name in names:
-            found[parts.service_of(pair.new)]["changed" if name in old and name in new else "new" if name in new else "removed"][name] = None
+        elif pair.new and (pair.old or (not pair.before and pair.new.get("kind") == "Deployment")):
+            for owner, how, names in _variable_changes(plan, pair, maps):
+                found[owner][how] |= dict.fromkeys(names)
     for service, ways in found.items():
         order = [how for how in ("removed", "changed", "new", "sets", "may differ in") if how in ways]
         lists = [f"{how} {some(list(ways[how]), width=WIDTH // (len(ways) + 1)) or 'all'}" for how in order]
         yield f"{service}: {'; '.join(lists)}"
+
+
+def _variable_changes(plan: Plan, pair: Pair, maps: Mapping[str, Object]) -> Iterator[tuple[str, str, list[str]]]:
+    """Yield the service or process, the kind of change, and the names of the variables."""
+    old, new = (_as_promoted(plan, _values(side, maps)) for side in (pair.old, pair.new))
+    names = [name for name in {**new, **old} if old.get(name) != new.get(name)]
+    seen = [name for name in names if not name.startswith(_UNSEEN)]
+    if pair.old and seen != names:  # a process begins or ends to share the variables of another
+        yield pair.new["metadata"]["name"], "may differ in", seen
+        return
+    for name in names:
+        how = "changed" if name in old and name in new else "new" if name in new else "removed"
+        yield parts.service_of(pair.new), how, [name]
 
 
 def _own(process: Mapping[str, list[Any]], service: Mapping[str, list[Any]]) -> list[str]:
@@ -159,13 +175,14 @@ def _reads(workload: Object) -> set[str]:
     return set(notes.get(parts.SECRET_VERSIONS, "").split(",")) - {""}
 
 
-def _heirs(ended: Mapping[str, Object], begun: Mapping[str, Object]) -> Iterator[str]:
+def _heirs(ended: Mapping[str, Object], pairs: Sequence[Pair]) -> Iterator[str]:
     """Name the Secrets and volumes that pass from a removed service to a new one. Nothing else tells a rename from a new start without data."""
 
     def data(workload: Object) -> set[str]:
         volumes = ((pod_of(workload) or {}).get("spec") or {}).get("volumes") or ()
         return _reads(workload) | {each["persistentVolumeClaim"]["claimName"] for each in volumes if "persistentVolumeClaim" in each}
 
+    begun = parts.deployments(pair.new for pair in pairs if pair.new and not pair.before)
     for (old, before), (new, after) in product(ended.items(), begun.items()):
         if kept := data(before) & data(after):
             yield f"{new} takes over {some(sorted(kept), width=WIDTH // 2)} from {old}"

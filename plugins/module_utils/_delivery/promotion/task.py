@@ -56,13 +56,13 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
     if request.resume and (request.kept is None or request.kept.stopped):
         progress("this promotion does not wait any more, so there is nothing to resume")
         return replace(prepared, stands=True)
-    prepared = replace(prepared, findings=attention(report.findings(prepared.plan)), waits=steps.waits(saved) and not prepared.stands)
-    prepared = replace(prepared, denials=tuple(f"{one['service']}: {one['gate']}: {one['reason']}" for one in steps.denials(saved)))
+    prepared = _explained(prepared, saved)
     if params["show"]:
         # The dry run of a rollout that has begun only undoes its steps.
         shown = partial(report.lines, prepared, saved, commits, () if request.rolling_out else request.manifests)
         ambiguous = any(one is not request.kept and waiting.is_of(one.saved.plan, saved.plan.changes[0].version, "") for one in entries)
-        run = steps.Run(started, policy.load(request.policy).part(Approvals), bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
+        approvals = policy.load(request.policy).part(Approvals)
+        run = steps.Run(started, approvals, bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
         end = [] if prepared.stands or prepared.outcome == "allow" else steps.lines(saved, prepared.next_time, prepared.forecast, run)
         prepared = replace(prepared, lines=(*shown(whole=True), *end))
         # Ansible shows the differences of a dry run itself.
@@ -70,6 +70,12 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         for line in (*manifests, *prepared.lines) if params["details"] else (*shown(), *end):
             progress(line)
     return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
+
+
+def _explained(prepared: prepare.Prepared, saved: plan.Saved) -> prepare.Prepared:
+    denials = tuple(f"{one['service']}: {one['gate']}: {one['reason']}" for one in steps.denials(saved))
+    findings = attention(report.findings(prepared.plan))
+    return replace(prepared, findings=findings, waits=steps.waits(saved) and not prepared.stands, denials=denials)
 
 
 def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progress) -> waiting.Result:
@@ -86,15 +92,21 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
     own_name = waiting.name_of(plan.read(Path(params["done"])).plan) if params["done"] else ""
     for name in (name for name in removed if name != own_name):
         progress(f"the promotion of {name} does not wait any more")
+    files = _plan_files(params, entries, bool(kept))
+    return waiting.Result(waiting.listed([one.saved for one in entries if not one.stopped]), files, removed, changed or bool(removed), unknown)
+
+
+def _plan_files(params: dict[str, Any], entries: list[waiting.Entry], has_store: bool) -> list[str]:
+    """Write the plans that wait to files, and return their paths; with a version, only that of its plan."""
     plans = [one.saved for one in entries if params["version"] or not one.stopped]
     files = waiting.cache(plans, Path(params["directory"], "plans"))
     own = Path(params["directory"], "plan.json")
     # The environment lacks this machine's last plan if it has no cluster, or if an earlier release saved the plan.
-    if own.exists() and (not kept or plan.read(own).commit is None) and plan.read(own).plan not in [saved.plan for saved in plans]:
+    if own.exists() and (not has_store or plan.read(own).commit is None) and plan.read(own).plan not in [saved.plan for saved in plans]:
         plans, files = [*plans, plan.read(own)], [*files, str(own)]
     if params["version"]:
         files = [files[waiting.choose([saved.plan for saved in plans], params["version"], params["service"])]]
-    return waiting.Result(waiting.listed([one.saved for one in entries if not one.stopped]), files, removed, changed or bool(removed), unknown)
+    return files
 
 
 def _kept(params: dict[str, Any], namespace: str, check_mode: bool) -> tuple[waiting.Waiting | None, list[waiting.Entry], str]:

@@ -22,11 +22,7 @@ _SCORES = {"critical": "9.5", "high": "8.0", "medium": "5.5", "low": "2.0", "neg
 
 def lines(images: Sequence[Image], sample: bool = False) -> list[str]:
     """Return the table of findings, the table of images, and the reasons for unknown results. ``sample``: the sample database made the results."""
-    found = sorted(((finding, image) for image in images for finding in image.findings), key=lambda pair: (pair[0].urgency, pair[1].image))
-    shown = [(finding, image) for at, (finding, image) in enumerate(found) if at < _SHOWN or finding.exploited or (image.service and finding.mendable)]
-    head = ("FLAW", "EXPLOITED", "CHANCE", "SEVERITY", "IMAGE", "PACKAGE", "FIXED IN", "WHERE")
-    told = table.lines(head, [_row(finding, image) for finding, image in shown], right=[2])
-    told += [f"{len(found) - len(shown)} less urgent findings are only in the reports"] if len(shown) < len(found) else []
+    told = _findings(images)
     rows = [(_name(image), image.digest[7:19], _verdict(image), "yes" if image.signed else "no", _users(image)) for image in images]
     told += [*([""] if told else []), *table.lines(("IMAGE", "DIGEST", "RESULT", "SIGNED", "USED BY"), rows), ""]
     for reason in dict.fromkeys(image.reason for image in images if image.reason):
@@ -37,6 +33,15 @@ def lines(images: Sequence[Image], sample: bool = False) -> list[str]:
         f"images: {', '.join(f'{counts[verdict]} {verdict}' for verdict in (VULNERABLE, CLEAN, UNKNOWN))}",
         *([f"SAMPLE: {NOTICE}"] if sample else []),
     ]
+
+
+def _findings(images: Sequence[Image]) -> list[str]:
+    found = sorted(((finding, image) for image in images for finding in image.findings), key=lambda pair: (pair[0].urgency, pair[1].image))
+    shown = [(finding, image) for at, (finding, image) in enumerate(found) if at < _SHOWN or finding.exploited or (image.service and finding.mendable)]
+    head = ("FLAW", "EXPLOITED", "CHANCE", "SEVERITY", "IMAGE", "PACKAGE", "FIXED IN", "WHERE")
+    told = table.lines(head, [_row(finding, image) for finding, image in shown], right=[2])
+    told += [f"{len(found) - len(shown)} less urgent findings are only in the reports"] if len(shown) < len(found) else []
+    return told
 
 
 def _row(finding: Finding, image: Image) -> tuple[str, ...]:

@@ -111,7 +111,7 @@ class Stage:
         """The answers of prod's gates, which only read the registry."""
         candidate = Candidate(name, name, self.digests[name, number], "prod", "stage", "v1.0.0", "mia", "", rollback)
         looked = [Environment("stage", Verified(()), wanted=wanted)]
-        facts = gather(candidate, [ImageRepository(self.registry, name)], looked, Trust.from_files(self.rules.keys), self.rules, lambda _: ()).facts
+        facts = gather(candidate, [ImageRepository(self.registry, name)], looked, Trust.from_files(self.rules.keys), self.rules).facts
         return {each.gate: each for each in evaluate(self.rules, candidate, facts, self.now)}
 
     def soak(self, name, number, **more):

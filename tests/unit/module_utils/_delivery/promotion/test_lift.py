@@ -51,9 +51,7 @@ class Prod:
 
     def gate(self, *places):
         asked, candidate = self.asked, Candidate("shop", "prod/shop", self.digest, "prod", "stage", "v1.0.0", "mia", "")
-        found = gather(
-            candidate, [ImageRepository(self.client, f"{each}/shop") for each in places or ("stage", "prod")], [], asked.trust, asked.rules, lambda _: ()
-        )
+        found = gather(candidate, [ImageRepository(self.client, f"{each}/shop") for each in places or ("stage", "prod")], [], asked.trust, asked.rules)
         return rejected.gate(asked.rules.rejected, candidate, found.facts, NOW)
 
 
