@@ -23,11 +23,11 @@ def promote(prod, number):
 
 def test_a_mistake_in_the_policy_does_not_hide_what_runs(prod):
     digest = promote(prod, 1)
-    prod.gates({"soak": "30 seconds"})
+    prod.gates({"soak": "1 month"})
     with prod.untouched():
         shown = " ".join(prod.run("status", ends=0).split())
     assert f"shop v1.1.0-rc.1 {digest[:19]}" in shown
-    assert (shown.count("gates.soak: `30 seconds` is not a length of time"), "Not judged" in shown, "not trusted" in shown) == (1, True, False)
+    assert (shown.count("gates.soak: `1 month` is not a length of time"), "Not judged" in shown, "not trusted" in shown) == (1, True, False)
     assert "intended version? unknown" in " ".join(prod.run("status", ends=2, strict=True).split())
 
 

@@ -68,7 +68,7 @@ class Setting:
         """None if the policy has nothing there."""
         found = self.document.data
         for step in self.path:
-            found = found[step] if isinstance(found, list) else (found or {}).get(step)
+            found = found[step] if isinstance(step, int) else (found or {}).get(step)
         return found
 
     @property

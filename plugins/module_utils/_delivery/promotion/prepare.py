@@ -205,8 +205,9 @@ def _prepared(
     approvals = [approval for one in judged for approval in one.approvals]
     saved = document(Saved(plan, stamp(now), worst, told, approvals, effects, commit))
     ignored = tuple(text for one in judged for text in one.ignored)
+    next_time, said = _forecast(judged, worst)
     images = _images(plan), _references(plan), _releases(plan)
-    return Prepared(saved, plan.hash, worst, *_forecast(judged, worst), (), False, ignored, *images)
+    return Prepared(saved, plan.hash, worst, next_time, said, (), False, ignored, *images)
 
 
 def _continued(request: Request, recorded: Collection[str]) -> Request:

@@ -56,7 +56,7 @@ def mistakes(value: Mapping[str, Any]) -> list[str]:
 
 def _hours(given: object) -> Window:
     # Here, since every task reads the settings, and only few of them have hours.
-    from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import meaning, schema
+    from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import schema, windows
 
     example = 'write for example {days: [mon-fri], from: "07:00", to: "19:00", zone: Europe/Berlin}'
     if not isinstance(given, Mapping) or not given or not set(given) <= {"days", "from", "to", "zone"}:
@@ -65,7 +65,7 @@ def _hours(given: object) -> Window:
     if not isinstance(days, list) or not days or not all(re.fullmatch(schema.DAY["pattern"], str(day)) for day in days):
         raise InvalidInput(f"days is {days}; write a list such as [mon-fri] or [mon, wed]")
     times = {key: _time(key, given[key], schema.TIME["pattern"]) for key in ("from", "to") if key in given}
-    return meaning.window({"days": days, **times}, str(given.get("zone", meaning.UTC_NAME)))
+    return windows.window({"days": days, **times}, str(given.get("zone", windows.UTC_NAME)))
 
 
 def _time(key: str, given: object, pattern: str) -> str:

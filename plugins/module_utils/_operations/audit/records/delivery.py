@@ -42,7 +42,8 @@ def _passed(records: Records, service: Service, gate: str, word: str = "") -> Fa
 
 
 def pipeline_scan(records: Records) -> Iterator[Fact]:
-    asked = records.policy.attestations.required if records.policy and records.policy.attestations else ()
+    part = records.policy.part(attestations.Attestations) if records.policy else None
+    asked = part.required if part else ()
     scans = [each for each in asked if each.type == "scanned"]
     if scans and all(each.sample for each in scans):
         yield failed(records, "its gate accepts scans with the sample database", "remove sample: true from gates.attestations in its policy.yml")
@@ -53,7 +54,7 @@ def pipeline_scan(records: Records) -> Iterator[Fact]:
 
 
 def approval(records: Records) -> Iterator[Fact]:
-    if records.policy and records.policy.approvals:
+    if records.policy and records.policy.part(approvals.Approvals):
         yield from records.each(lambda service: [_passed(records, service, approvals.GATE)])
     else:
         yield failed(records, "no gate asks for an approval", "add approvals: {quorum: 1, from: [<a key>]} to gates in its policy.yml")

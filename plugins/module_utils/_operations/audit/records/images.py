@@ -90,7 +90,7 @@ def signed(records: Records) -> Iterator[Fact]:
     if not records.policy or not records.trust.keys:
         yield failed(records, "it trusts no key, so no signature is verified", KEYS)
         return
-    part = records.policy.signatures or signatures.Signatures(frozenset(records.policy.keys), 1)
+    part = records.policy.part(signatures.Signatures) or signatures.Signatures(frozenset(records.policy.keys), 1)
 
     def of(service: Service) -> Iterator[Fact]:
         verdict = signatures.gate(part, _candidate(records, service), Facts(signatures=records.stored(service.image).signatures), records.now)
@@ -113,7 +113,8 @@ def _admission(records: Records) -> Fact:
 
 
 def tested(records: Records) -> Iterator[Fact]:
-    asked = records.policy.attestations.required if records.policy and records.policy.attestations else ()
+    part = records.policy.part(attestations.Attestations) if records.policy else None
+    asked = part.required if part else ()
     required = tuple(each for each in asked if each.type == "tested") or (attestations.Required("tested", frozenset(records.trust.keys)),)
 
     def of(service: Service) -> Iterator[Fact]:

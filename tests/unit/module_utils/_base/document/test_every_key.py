@@ -19,7 +19,7 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import portable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import POLICY
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import POLICY
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import flags
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import WORKLOAD
