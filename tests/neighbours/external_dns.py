@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import dns
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import found, target
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from neighbours.world import World
 from support.aws import Aws

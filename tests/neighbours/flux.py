@@ -12,9 +12,9 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import KUSTOMIZATION
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import sync
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import gitops
 from neighbours.world import World
 from support.packages import packaged
 from support.repository import Repository

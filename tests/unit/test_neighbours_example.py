@@ -8,11 +8,15 @@ import json
 import re
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, dns, gateway, secrets, velero
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import secrets
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import declaration as gateway
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.catalog import CHARTS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 from support.inventories import of_folder
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT, load_yaml
@@ -56,7 +60,7 @@ def changed(**given) -> Environment:
 )
 def test_a_slip_is_named_with_its_correction(given, told):
     found = changed(**given)
-    said = [*secrets.mistakes(found), *charts.mistakes(found), *velero.mistakes(found), *dns.mistakes(found, []), *gateway.mistakes(found.settings)]
+    said = [*secrets.mistakes(found), *charts.conflicts(found), *velero.conflicts(found), *dns.conflicts(found), *gateway.conflicts(found)]
     assert [told in each for each in said] == [True], said
 
 

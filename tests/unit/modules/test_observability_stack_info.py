@@ -19,10 +19,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.monitori
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import queries
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Query
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import stack
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import declaration as stack
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import pickup
 from support import kube_api, loki
 from support.actions import run
@@ -147,10 +147,10 @@ def test_the_namespace_of_prometheus_may_read_all_metrics():
     def environment(**given):
         return Environment(Settings.read({"observability_provider": "existing", **given}.get), Results({}))
 
-    assert "needs observability_prometheus" in next(stack.mistakes(environment()))
+    assert "needs observability_prometheus" in next(stack.conflicts(environment()))
     given = environment(observability_prometheus={"url": "http://localhost", "secret": PASSWORD})
     assert stack.scrapers(given)["ingress_scrape_namespaces"] == stack.scrapers(given)["release_scrape_namespaces"] == ["monitoring"]
-    assert ["slipway_secrets" in each and PASSWORD not in each for each in stack.mistakes(given)] == [True]
+    assert ["slipway_secrets" in each and PASSWORD not in each for each in stack.conflicts(given)] == [True]
     assert stack.scrapers(environment(observability_provider="local")) == {}
 
 

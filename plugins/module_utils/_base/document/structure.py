@@ -129,23 +129,30 @@ def _required(document: Document, path: KeyPath, error: Deviation) -> Iterator[P
 
 def _type(document: Document, path: KeyPath, error: Deviation) -> Iterator[Problem]:
     wanted = error.rule if isinstance(error.rule, list) else [error.rule]
-    place = document.place(path)
-    raw, hint = place.raw, ""
+    raw = document.place(path).raw
     if raw is not None and "string" in wanted and error.instance is not None:
         if "x-expected" in error.schema and _deviations(raw, error.schema):  # quotes would not help
             yield document.at_value(path, f"`{raw}` is not {_expected(error)}")
             return
         hint = f"write it in quotes: {json.dumps(raw, ensure_ascii=False)}"
-    elif isinstance(error.instance, str) and {"integer", "number"} & set(wanted) and re.fullmatch("[0-9]+", error.instance.strip()):
-        hint = f"write it without {'the leading zero' if place.plain else 'quotes'}: {error.instance.strip().lstrip('0') or 0}"
-    elif error.instance is None and "string" in wanted and re.match(r"\s+#\S", document.rest_of_line(path)):
-        hint = "`#` begins a comment: write the text in quotes"
-    elif error.schema.get("x-expected"):
-        hint = f"it takes {error.schema['x-expected']}"
-    elif isinstance(error.instance, str) and wanted == ["object"] and error.schema.get("properties"):
-        hint = f"it takes the keys {', '.join(error.schema['properties'])}"
+    else:
+        hint = _type_hint(document, path, error, wanted)
     kinds = " or ".join(_KINDS[kind] for kind in wanted if kind != "null")
     yield document.at_value(path, f"is {_kind(error.instance)}, not {kinds}", hint)
+
+
+def _type_hint(document: Document, path: KeyPath, error: Deviation, wanted: list[str]) -> str:
+    value = error.instance
+    if isinstance(value, str) and {"integer", "number"} & set(wanted) and re.fullmatch("[0-9]+", value.strip()):
+        extra = "the leading zero" if document.place(path).plain else "quotes"
+        return f"write it without {extra}: {value.strip().lstrip('0') or 0}"
+    if value is None and "string" in wanted and re.match(r"\s+#\S", document.rest_of_line(path)):
+        return "`#` begins a comment: write the text in quotes"
+    if error.schema.get("x-expected"):
+        return f"it takes {error.schema['x-expected']}"
+    if isinstance(value, str) and wanted == ["object"] and error.schema.get("properties"):
+        return f"it takes the keys {', '.join(error.schema['properties'])}"
+    return ""
 
 
 def _kind(value: Any) -> str:

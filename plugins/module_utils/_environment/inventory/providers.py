@@ -7,8 +7,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.mesh import MESHES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh.declaration import MESHES
 
 Choices = Mapping[str, tuple[str, ...]]
 """Values by variable. A setting has an effect if one of these variables has one of its values."""
@@ -73,7 +73,8 @@ def unmet(name: str, settings: Settings) -> Choices:
 
 
 def chosen(settings: Settings, name: str) -> str:
-    return str(getattr(settings, {"observability_profile": "profile", "observability_provider": "observer"}.get(name, name)))
+    attribute = {"observability_profile": "profile", "observability_provider": "observer"}.get(name, name)
+    return str(settings.own[name] if name in settings.own else getattr(settings, attribute))
 
 
 def text(choices: Choices) -> str:

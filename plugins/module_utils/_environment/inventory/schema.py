@@ -10,8 +10,9 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema, mapping, whole
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import Option
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import OVERRIDES, PORT, RESOURCES_HERE
-from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import Catalogue, Option
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import Catalogue
 
 _TYPES = {"str": "string", "path": "string", "int": "integer", "float": "number", "bool": "boolean", "list": "array", "dict": "object"}
 _MOST = 2**31 - 1  # Kubernetes has whole numbers of 32 bits

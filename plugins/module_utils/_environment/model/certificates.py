@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The certificates of an environment: where to find them, who renews them, and which renewed ones are not in use yet."""
+"""The certificates of all parts of an environment: who renews them, and which renewed ones are not in use yet."""
 
 from __future__ import annotations
 
@@ -19,40 +19,6 @@ _ISSUED_BY_ACM = {
     "ELIGIBLE": "ACM, automatically",
     "INELIGIBLE": "nobody, because nothing uses it",
 }
-
-
-def sources(environment: Environment) -> dict[str, Any]:
-    """Return the options of ``certificate_expiry_info``: certificates that the roles declare, the environment's folder, and additions of the inventory."""
-    settings = environment.settings
-    declared = [value for _, value in environment.results.owned("certificates")]
-
-    def of_roles(kind: str) -> list[Any]:
-        return [each for value in declared for each in value.get(kind) or ()]
-
-    access = {"region": settings.aws_region, "profile": settings.aws_profile}
-    clusters = [{"kubeconfig": environment.kubeconfig}] if environment.kubeconfig else []
-    return {
-        "endpoints": [*of_roles("endpoints"), *settings.certificates_endpoints],
-        "files": [*settings.certificates_files],
-        "kubernetes": [*clusters, *settings.certificates_kubernetes],
-        "cluster": [*of_roles("cluster"), *settings.certificates_cluster],
-        # The roles declare the AWS services; the inventory has the region and the profile.
-        "aws": [*({**each, **access} for each in of_roles("aws")), *settings.certificates_aws],
-        "own": [{"path": settings.slipway_state_dir}],
-        "ca_file": settings.certificates_ca_file or _authority(environment),
-        # An existing registry or gateway may have an authority of its own.
-        "more_ca_files": [
-            path
-            for role in ("registry", "ingress")
-            if getattr(settings, f"{role}_provider") == "existing" and (path := environment.results.of(role).get("ca_file"))
-        ],
-    }
-
-
-def _authority(environment: Environment) -> str:
-    """Return the authority to trust besides the system's: the local one, or that of an existing registry. A gateway with ACME needs none."""
-    gateway, registry = (environment.results.of(role).get("ca_file") or "" for role in ("ingress", "registry"))
-    return str(registry if environment.gateway_by_acme or environment.settings.has_gateway else gateway or registry)
 
 
 @dataclass(frozen=True)
@@ -95,7 +61,7 @@ class Renewal:
             f"gateway: {acme if settings.ingress_issuer == 'acme' else authority}": settings.ingress_provider == "local",
             "gateway: its owner; Slipway only checks the certificate": settings.has_gateway,
             f"PostgreSQL: {authority}": settings.postgres_provider == "local",
-            "certificates imported into ACM: their owner, whose files are imported": bool(settings.certificates_acm),
+            "certificates imported into ACM: their owner, whose files are imported": bool(settings.own["certificates_acm"]),
         }
         issued = [row for row in self.rows if row["facts"].get("type") == "AMAZON_ISSUED"]
         return [

@@ -8,10 +8,9 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import admission, login, mesh
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import setting as sleep_setting
 
 COMMON = ("slipway_environment", "slipway_namespace", "slipway_domain", "slipway_services", "slipway_secrets", "slipway_project_dir", "slipway_state_dir")
 """Settings of every environment, besides its providers."""
@@ -44,9 +43,9 @@ def missing(settings: Settings) -> list[str]:
 
 def mistakes(settings: Settings) -> list[str]:
     """Return a message for each invalid value, with its name, the value and a correction."""
-    found = [*settings.mistyped, *_unknown_providers(settings), *_observability(settings), *_secrets_of_resources(settings), *login.mistakes(settings)]
-    found += [*_names(settings), *sleep_setting.mistakes(settings.slipway_sleep), *admission.mistakes(settings.slipway_admission)]
-    found += mesh.mistakes(settings)
+    found = [*settings.mistyped, *_unknown_providers(settings), *_observability(settings), *_secrets_of_resources(settings)]
+    found += _names(settings)
+    found += (mistake for feature in FEATURES for mistake in feature.mistakes(settings))
     if settings.ingress_provider == "openshift" and settings.cluster_provider != "existing":
         found.append("ingress_provider is openshift, but only clusters of OpenShift have its router: write cluster_provider: existing, and cluster_kubeconfig")
     if settings.on_aws:
@@ -105,12 +104,10 @@ def _unknown_providers(settings: Settings) -> Iterator[str]:
     yield from (f"{name} is {given}: write local" for name, given in settings.server_providers.items() if given != "local")
 
 
-def _secrets_of_resources(settings: Settings) -> Iterator[str]:
-    known = {str(item.get("name")) for item in settings.slipway_secrets if isinstance(item, Mapping)}
+def _secrets_of_resources(settings: Settings) -> list[str]:
     secrets = [item.get("secrets") for item in settings.slipway_resources if isinstance(item, Mapping)]
     named = {str(name) for each in secrets if isinstance(each, Mapping) for name in each.values()}
-    for name in sorted(named - known):
-        yield f"slipway_resources: the secret {name} is not in slipway_secrets: add {{name: {name}, file: <private file with its value>}}"
+    return settings.unlisted_secrets("slipway_resources", named)
 
 
 def _observability(settings: Settings) -> Iterator[str]:

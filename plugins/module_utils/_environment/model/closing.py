@@ -8,8 +8,9 @@ import shlex
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, gitops
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
 Command = Callable[[str], str]
 """The command that starts a playbook, by the playbook's name."""

@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
@@ -50,6 +52,9 @@ class Environment:
     results: Results
     score: Mapping[str, Any] = field(default_factory=dict)
     serving: Mapping[str, Any] = field(default_factory=dict)
+    roles: Sequence[str] = ()
+    """The roles of the current run. ``stage``: its first one."""
+    stage: str = ""
 
     @property
     def name(self) -> str:
@@ -101,6 +106,14 @@ class Environment:
             "security_groups": [cluster["security_group"]],
             "cidrs": own["cidrs"] if own else [cluster["vpc"]["cidr"]],
         }
+
+    @property
+    def asked_charts(self) -> dict[str, Mapping[str, Any]]:
+        """The values of the charts that features need, by the name of the release."""
+        return {name: values for feature in FEATURES for name, values in feature.charts(self).items()}
+
+    def is_pulled(self, chart: Mapping[str, Any]) -> bool:
+        return gitops.is_pulled(self.settings, chart)
 
     # --- registry
 
@@ -248,7 +261,7 @@ class Environment:
             return []
         used = {"backup": settings.slipway_backups, "operator": settings.secrets_provider == "aws"}
         parts = [*([] if settings.has_gateway else ["ingress"]), "postgres", *self.servers, *(part for part, reason in used.items() if reason)]
-        charts = [item.get("namespace") or self.namespaces["charts"] for item in settings.slipway_charts if isinstance(item, Mapping)]
+        charts = [item.get("namespace") or self.namespaces["charts"] for item in settings.chart_items]
         names = [settings.slipway_namespace, *map(self.namespaces.__getitem__, parts), *charts, *settings.observability_more_namespaces]
         return list(dict.fromkeys(map(str, names)))
 

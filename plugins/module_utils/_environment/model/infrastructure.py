@@ -13,10 +13,10 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_text
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
 ROLES = tuple(role for role in TAKES if role not in ("image", "release"))
 COMMON = "environment"
@@ -73,11 +73,14 @@ def _lines(name: str, value: Any) -> Iterator[tuple[str, str]]:
 
 def _of_services(environment: Environment, part: str) -> Iterator[tuple[str, str]]:
     """Yield what the services and the project's files ask of a role."""
-    score = environment.score
-    services = score.get("services") or {}
-    for item in (score.get("resources") or {}).get("secret" if part == "secrets" else part) or ():
+    for item in (environment.score.get("resources") or {}).get("secret" if part == "secrets" else part) or ():
         user = item.get("deliver") or item
         yield f"resource {user['service']}.{user['resource']}", " ".join(filter(None, (part, item.get("name") or item.get("id"))))
+    yield from _besides_resources(environment, part)
+
+
+def _besides_resources(environment: Environment, part: str) -> Iterator[tuple[str, str]]:
+    score = environment.score
     if part == "registry":
         names = [*(build["name"] for build in score.get("builds") or ()), *(image["repository"] for image in score.get("images") or ())]
         yield from ((f"repository {name}", "present") for name in names)
@@ -89,7 +92,7 @@ def _of_services(environment: Environment, part: str) -> Iterator[tuple[str, str
         local = {name: Path(file) for name, file in charts.files(environment.settings).items()}
         yield from ((f"files of {name}", _content(file if file.suffix == ".tgz" else file.parent)) for name, file in local.items())
     elif part == "observability" and environment.settings.profile != "off":
-        for name, service in services.items():
+        for name, service in (score.get("services") or {}).items():
             yield f"objectives of {name}", json.dumps(service["objectives"], sort_keys=True)
             yield f"rules and dashboards of {name}", _content(Path(service["source"], "observability"))
 

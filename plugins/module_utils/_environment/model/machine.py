@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 PROGRAMS = {"buildah": "buildah", "git": "git", "iptables": "iptables", "mmdebstrap": "mmdebstrap", "podman": "podman", "runc": "runc"}

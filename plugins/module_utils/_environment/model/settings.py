@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from pathlib import PurePath
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 
 Value = Callable[[str], Any]
 """The value of a variable of the inventory by its name; None if it has none."""
@@ -30,6 +31,8 @@ OBSERVERS = ("local", "aws", "existing")
 VERSIONS = ("eks_version", "kind_kubernetes_version", "postgres_version", "promotion_moving_tags", "registry_mutable_tags", "secrets_operator_version")
 """Variables with versions or tags. Without quotes, YAML reads 1.10 as 1.1."""
 
+_OF_FEATURES = {name: default for feature in FEATURES for name, default in feature.reads.items()}
+
 
 @dataclass(frozen=True)
 class Settings:
@@ -45,12 +48,7 @@ class Settings:
     slipway_resources: Sequence[Mapping[str, Any]] = ()
     slipway_charts: Sequence[Mapping[str, Any]] = ()
     slipway_tree: Mapping[str, Any] = field(default_factory=dict)
-    slipway_login: Mapping[str, Any] = field(default_factory=dict)
     slipway_backups: Mapping[str, Any] = field(default_factory=dict)
-    slipway_sleep: Mapping[str, Any] = field(default_factory=dict)
-    slipway_admission: Mapping[str, Any] = field(default_factory=dict)
-    slipway_mesh: str = "none"
-    slipway_mesh_mode: str = "strict"
     slipway_project_dir: str = ""
     slipway_images_lock: str = ""
     slipway_state_dir: str = ""
@@ -86,7 +84,6 @@ class Settings:
     eks_zones: Sequence[str] = ()
     eks_nodes: str = "auto"
     ingress_aws: Mapping[str, Any] = field(default_factory=dict)
-    ingress_dns: Mapping[str, Any] = field(default_factory=dict)
     ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
     ingress_acme: Mapping[str, Any] = field(default_factory=dict)
@@ -104,14 +101,8 @@ class Settings:
     observability_otlp: Mapping[str, Any] = field(default_factory=dict)
     observability_jaeger: Mapping[str, Any] = field(default_factory=dict)
 
-    certificates_endpoints: Sequence[Any] = ()
-    certificates_files: Sequence[Any] = ()
-    certificates_kubernetes: Sequence[Any] = ()
-    certificates_cluster: Sequence[Any] = ()
-    certificates_aws: Sequence[Any] = ()
-    certificates_acm: Sequence[Any] = ()
-    certificates_ca_file: str = ""
-
+    own: Mapping[str, Any] = field(default_factory=_OF_FEATURES.copy)
+    """The settings that only one feature reads, by variable."""
     server_providers: Mapping[str, str] = field(default_factory=dict)
     """The providers of types in ``SERVERS``, by variable. An inventory need not name them."""
     unset: frozenset[str] = frozenset()
@@ -122,25 +113,41 @@ class Settings:
     @classmethod
     def read(cls, value: Value) -> Settings:
         known: dict[str, Any] = {}
-        unset, mistyped, defaults = set(), [], cls()
-        for each in fields(cls)[:-3]:
-            given, default = value(each.name), getattr(defaults, each.name)
+        unset, mistyped = set(), []
+        for name, default in DEFAULTS.items():
+            given = value(name)
             if given is None or given == "":
-                unset.add(each.name)
-            elif each.name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):
+                unset.add(name)
+            elif name == "slipway_services" and isinstance(given, list) and not all(isinstance(item, Mapping) for item in given):
                 mistyped.append("slipway_services: write each item with its keys, such as {source: services/shop}")
             elif isinstance(default, str):
-                known[each.name] = str(given)
+                known[name] = str(given)
             elif isinstance(default, int) and str(given).isdecimal():
-                known[each.name] = int(given)
+                known[name] = int(given)
             elif isinstance(given, list if default == () else dict) and not isinstance(default, int):
-                known[each.name] = given
+                known[name] = given
             else:
                 # An address may have a login or a token.
                 said = "has the wrong form" if any(sign in str(given) for sign in "@?=") else f"is {given}"
-                mistyped.append(f"{each.name} {said}: write {_FORMS[type(default)]}")
+                mistyped.append(f"{name} {said}: write {_FORMS[type(default)]}")
         servers = {name: str(given) for name in (f"{kind}_provider" for kind in SERVERS) if (given := value(name))}
-        return cls(**known, server_providers=servers, unset=frozenset(unset), mistyped=tuple(mistyped))
+        own = {name: known.pop(name, default) for name, default in _OF_FEATURES.items()}
+        return cls(**known, own=own, server_providers=servers, unset=frozenset(unset), mistyped=tuple(mistyped))
+
+    def unlisted_secrets(self, where: str, names: Iterable[str]) -> list[str]:
+        """Return a mistake for each of these secrets that ``slipway_secrets`` lacks."""
+        listed = {str(item.get("name")) for item in self.slipway_secrets if isinstance(item, Mapping)}
+        mistake = "the secret {0} is not in slipway_secrets: add {{name: {0}, file: <private file with its value>}}"
+        return [f"{where}: {mistake.format(name)}" for name in sorted(set(names) - listed)]
+
+    @property
+    def waiting_dir(self) -> str:
+        """The folder with the values of secrets until the store has them."""
+        return f"{self.slipway_state_dir}/secrets"
+
+    @property
+    def chart_items(self) -> list[Mapping[str, Any]]:
+        return [item for item in self.slipway_charts if isinstance(item, Mapping)]
 
     @property
     def providers(self) -> tuple[str, ...]:
@@ -230,4 +237,6 @@ class Settings:
         return str(self.ingress_aws.get("zone") or "").removesuffix(".")
 
 
+DEFAULTS = {each.name: getattr(Settings(), each.name) for each in fields(Settings)[:-4]} | _OF_FEATURES
+"""The default of every setting, by variable."""
 _FORMS = {int: "a whole number", tuple: "a list", dict: "a mapping of names to values"}

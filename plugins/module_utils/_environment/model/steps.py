@@ -5,9 +5,13 @@
 from __future__ import annotations
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, dns, gitops, mesh, velero
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 
 
 def view(environment: Environment, run: Run, saves_files: bool) -> dict[str, list[str]]:

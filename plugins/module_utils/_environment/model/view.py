@@ -6,63 +6,43 @@ from __future__ import annotations
 
 import platform
 from collections.abc import Mapping
-from pathlib import Path
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import (
-    admission,
-    certificates,
-    charts,
-    checks,
-    closing,
-    dns,
-    flagger,
-    gateway,
-    gitops,
-    guests,
-    login,
-    machine,
-    mesh,
-    secrets,
-    sleep,
-    stack,
-    state_backend,
-    steps,
-    velero,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, closing, guests, machine, secrets, sleep, state_backend, steps
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import OWNED
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
 
 
 def view(environment: Environment, run: Run, environ: Mapping[str, str], command: Command, cli_prefix: str = "") -> dict[str, Any]:
     """Return plain data for templates. ``run``: the options of ``preflight``. Values from a role's result are empty until the role has run."""
-    settings, saves_files = environment.settings, _saves_files(environment)
+    settings, environment = environment.settings, replace(environment, roles=run.roles, stage=run.stage)
     return {
+        **{key: derive(environment) for feature in FEATURES for key, derive in feature.view.items()},
         "name": environment.name,
         "providers": settings.providers,
         "on_aws": settings.on_aws,
         **_cluster(environment),
         "store": environment.store,
         "home": state_backend.home(settings),
-        **_login(environment),
         "namespaces": environment.namespaces,
         "network": environment.network,
         **_images(environment),
         **_resources(environment),
         **_services(environment),
-        **_neighbours(environment, run),
-        **_charts(environment),
         **_observability(environment),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
-        "sleep": sleep.view(environment),
         "standby_region": settings.standby_region,
-        "saves_files": saves_files,
-        "steps": steps.view(environment, run, saves_files),
+        "steps": steps.view(environment, run, backups.saves_files(environment)),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -71,7 +51,6 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "local_name": environment.settings.local_name,
         "rds_name": environment.settings.rds_names[0],
         "rds_names": environment.settings.rds_names,
-        "certificate_sources": certificates.sources(environment),
         "owned": {kind: dict(environment.results.owned(kind)) for kind in OWNED},
         "parts": table.lines(("ROLE", "OWNS", "PART"), environment.results.parts()),
         "closing": closing.closing(environment, command, cli_prefix),
@@ -95,14 +74,11 @@ def _cluster(environment: Environment) -> dict[str, Any]:
 
 def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
     settings = environment.settings
-    mistakes = [*checks.mistakes(settings), *checks.taken(environment), *charts.mistakes(environment), *machine.mistakes(settings, run, platform.machine())]
-    mistakes += stack.mistakes(environment)
-    mistakes += dns.mistakes(environment, run.roles)
-    mistakes += velero.mistakes(environment)
-    mistakes += gateway.mistakes(settings)
+    mistakes = [*checks.mistakes(settings), *checks.taken(environment)]
+    mistakes += machine.mistakes(settings, run, platform.machine())
+    mistakes += (mistake for feature in FEATURES for mistake in feature.conflicts(environment))
     mistakes += guests.mistakes(environment)
     mistakes += secrets.mistakes(environment)
-    mistakes += [*gitops.mistakes(settings), *gitops.unreadable_login(settings, run.roles, Path.cwd())]
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),
@@ -133,29 +109,6 @@ def _services(environment: Environment) -> dict[str, Any]:
         "route_limits": list(environment.score.get("route_limits") or ()),
         "route_namespaces": environment.route_namespaces,
         "tree": environment.tree,
-        "admission": admission.view(environment),
-    }
-
-
-def _neighbours(environment: Environment, run: Run) -> dict[str, Any]:
-    return {
-        "gateway": gateway.view(environment, run),
-        "dns": dns.view(environment, charts.wanted(environment)),
-        "flagger": flagger.view(environment),
-        "mesh": mesh.view(environment),
-        "velero": velero.view(environment),
-    }
-
-
-def _charts(environment: Environment) -> dict[str, Any]:
-    return {"charts": charts.wanted(environment), "charts_clients": charts.clients(environment)}
-
-
-def _login(environment: Environment) -> dict[str, Any]:
-    return {
-        "login": login.login(environment.settings),
-        "login_of_services": login.of_services(environment.settings, environment.score.get("services") or {}),
-        "login_secret": login.secret(environment.settings),
     }
 
 
@@ -183,15 +136,6 @@ def _resources(environment: Environment) -> dict[str, Any]:
         "bindings": environment.bindings,
         "secret_store": secrets.view(environment),
     }
-
-
-def _saves_files(environment: Environment) -> bool:
-    """Tell whether pods must run restic. Without them, a first run need not build its image."""
-    settings = environment.settings.slipway_backups
-    parts = [part for role, declared in environment.results.owned("backups") if role != "backup" for part in declared if part.get("kind") != "postgres"]
-    wishes = settings.get("claims") if isinstance(settings, Mapping) else None
-    parts += [each for each in wishes if isinstance(each, Mapping)] if isinstance(wishes, list | tuple) else []
-    return bool(settings) and any(not part.get("dispensable") for part in parts)
 
 
 def _backups(environment: Environment, key: str) -> dict[str, Any]:
@@ -224,8 +168,6 @@ def _observability(environment: Environment) -> dict[str, Any]:
         "observability_cluster": environment.observability_cluster,
         "observed": environment.observed,
         "watched": environment.watched,
-        "stack": stack.view(environment, secrets.view(environment)["waiting_dir"]),
-        "scrapers": stack.scrapers(environment),
         "otlp_url": environment.otlp_url,
         "otlp": environment.otlp,
     }

@@ -8,9 +8,9 @@ import re
 from dataclasses import replace
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import declaration as setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import listing
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import admission as setting
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import cosign
@@ -196,9 +196,10 @@ def test_after_any_commands_the_list_has_the_kept_releases_and_no_other(team, se
 )
 def test_the_setting(value, enabled, mistake):
     results = Results({"postgres": {"image": TOOL}, "ingress": {"login": {}}})
-    view = setting.view(Environment(Settings(slipway_admission=value), results, {}, {}))
+    settings = Settings.read({"slipway_admission": value}.get)
+    view = setting.view(Environment(settings, results, {}, {}))
     assert (view["enabled"], view["images"][0]) == (enabled, TOOL)
-    assert [mistake in each for each in setting.mistakes(value)] == [True] * bool(mistake)
+    assert [mistake in each for each in setting.mistakes(settings)] == [True] * bool(mistake)
 
 
 STARTERS = {
@@ -209,7 +210,7 @@ STARTERS = {
     "_operations/sleep": "admission.NOTHING",
     **dict.fromkeys(("_clients/k8s", "_delivery/release"), "copies of the release's pods, and dry runs"),
     "_operations/verify": "dry runs, the release's image, and a namespace of its own",
-    **dict.fromkeys(("_operations/backup/drill", "_operations/backup/postgres", "_environment/model/velero.py"), "other namespaces"),
+    **dict.fromkeys(("_operations/backup/drill", "_operations/backup/postgres", "_operations/backup/velero/declaration.py"), "other namespaces"),
     **dict.fromkeys(("_infra/kind", "_data/servers"), "other namespaces"),
 }
 
@@ -217,4 +218,4 @@ STARTERS = {
 def test_code_that_makes_pods_says_how_their_images_are_admitted():
     making = (path.relative_to(CORE).as_posix() for path in CORE.rglob("*.py") if re.search(r'"(initC|ephemeralC|c)ontainers": \[', path.read_text()))
     unknown = [name for name in making if not f"{name}/".startswith(tuple(f"{package}/" for package in STARTERS))]
-    assert not unknown, f"{', '.join(unknown)}: an image beside the services belongs in HELPERS of _environment/model/admission.py; then add a line to STARTERS"
+    assert not unknown, f"{', '.join(unknown)}: an image beside the services belongs in HELPERS of admission/declaration.py; then add a line to STARTERS"

@@ -7,6 +7,7 @@ from __future__ import annotations
 import random
 import re
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -14,13 +15,14 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import flux
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.pullers import Puller
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.task import Result, manifest_tree
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import render_request
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support.packages import packaged
 from support.score import GATEWAY, POSTGRES, REDIS, request
@@ -151,7 +153,7 @@ def test_only_charts_of_the_team_from_a_repository_are_pulled() -> None:
     assert pulled(install=False) == dict.fromkeys(("mail", "cache", "own"), False)
     assert pulled(install=False, charts="yes")["mail"]
     assert gitops.notes(environment(), list(given)) == ["runs install the chart cache, not Flux, because it is not named by repository and version"]
-    assert list(gitops.mistakes(environment(*given).settings)) == []
+    assert list(gitops.conflicts(environment(*given))) == []
 
 
 @pytest.mark.parametrize(
@@ -170,16 +172,17 @@ def test_only_charts_of_the_team_from_a_repository_are_pulled() -> None:
     ],
 )
 def test_mistakes_are_found_in_the_first_check(tree: dict[str, Any], told: str) -> None:
-    [mistake] = gitops.mistakes(environment(**tree).settings)
+    [mistake] = gitops.conflicts(environment(**tree))
     assert told in mistake
     assert PLANTED not in mistake
 
 
 @pytest.mark.parametrize("pasted", [PLANTED, f"~{PLANTED}", PLANTED * 40, f"-----BEGIN KEY-----\n{PLANTED}/x\n", f"{PLANTED}\0"])
-def test_a_credential_in_place_of_its_file_is_refused_and_not_shown(tmp_path: Path, pasted: str) -> None:
+def test_a_credential_in_place_of_its_file_is_refused_and_not_shown(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pasted: str) -> None:
+    monkeypatch.chdir(tmp_path)
     (tmp_path / "user").write_text("flux")
-    settings = environment(login_files={"username": "user", "password": pasted}).settings
-    [mistake] = gitops.unreadable_login(settings, ["charts"], tmp_path)
+    found = environment(login_files={"username": "user", "password": pasted})
+    [mistake] = gitops.conflicts(replace(found, roles=["charts"]))
     assert "login_files.password is no file" in mistake
     assert PLANTED not in mistake
-    assert gitops.unreadable_login(settings, ["release"], tmp_path) == []
+    assert list(gitops.conflicts(replace(found, roles=["release"]))) == []

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.va
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import names, providers
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OWN, STRICT
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import login
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
 from support.inventories import CATALOGUE, of_folder, of_text
 from support.tree import CHECKOUT, CORE, load_yaml, relative
 
@@ -59,14 +59,16 @@ def test_the_examples_in_the_documentation_have_no_mistake(tmp_path: Path) -> No
 def test_every_variable_is_described_and_read() -> None:
     read = set(re.findall(r"\w+", text_of("playbooks/**/*", "roles/*/tasks/**/*", "roles/*/templates/*", "roles/*/vars/*")))
     read |= set(re.findall(r"\w+", "".join(path.read_text() for path in (CORE / "_environment/model").glob("*.py") if path.name != "settings.py")))
+    for path in CORE.rglob("declaration.py"):  # the code above its tables
+        read |= set(re.findall(r"\w+", re.split(r"(?m)^(?:_VARIABLES|_INPUTS|FEATURE)", path.read_text())[0]))
     assert not set(CATALOGUE.names) - read - {STRICT, OWN}, "nothing reads these"
-    assert not [name for name in CATALOGUE.names if not CATALOGUE.option(name).get("description")], "describe them in _environment/inventory/variables.py"
+    assert not [name for name in CATALOGUE.names if not CATALOGUE.option(name).get("description")], "describe them in the feature's declaration.py"
 
 
 def test_every_variable_that_playbooks_read_is_known() -> None:
     text = re.sub(r"(?m)^\s*#.*", "", text_of("playbooks/**/*"))
     read = set(re.findall(r"(?<![.\w'])((?:slipway|promotion|certificates)_\w+)\b(?!:)", text))
-    assert not {name for name in read if name not in CATALOGUE.options and not names.is_foreign(name)}, "declare them in _environment/inventory/variables.py"
+    assert not {name for name in read if name not in CATALOGUE.options and not names.is_foreign(name)}, "declare them in the feature's declaration.py"
 
 
 def test_the_login_has_the_keys_that_the_environment_takes() -> None:

@@ -7,16 +7,17 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.certificates import Renewal, sources
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.certificates import Renewal
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.declaration import sources
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 GATEWAY = {"ca_file": "/roots.pem", "hostnames": ["shop.example.com"], "https_port": 443, "namespace": "ingress"}
 
 
 def environment(results: dict[str, Any], **settings: Any) -> Environment:
-    return Environment(Settings(slipway_state_dir="/state", **settings), Results(results))
+    return Environment(Settings.read({"slipway_state_dir": "/state", **settings}.get), Results(results))
 
 
 def certificate(serial: str, issuer: str, is_ca: bool = False) -> dict[str, Any]:

@@ -7,10 +7,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import catalog
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 
@@ -28,7 +28,7 @@ def test_charts_of_the_project_are_found_from_everywhere_and_others_stay_as_they
         ("oci://example.org/queue", "tools"),
     ]
     assert charts.files(found.settings) == {"slipway_charts (cache)": "/project/charts/cache/Chart.yaml"}
-    assert list(charts.mistakes(found)) == []
+    assert list(charts.conflicts(found)) == []
 
 
 def test_environments_on_one_cluster_keep_their_charts_apart() -> None:
@@ -54,14 +54,14 @@ def test_environments_on_one_cluster_keep_their_charts_apart() -> None:
     ],
 )
 def test_a_mistake_is_named_with_its_correction(item: Any, told: str) -> None:
-    [mistake] = charts.mistakes(environment(item))
+    [mistake] = charts.conflicts(environment(item))
     assert mistake.startswith("slipway_charts[0]")
     assert told in mistake
 
 
 def test_two_charts_of_one_name_are_a_mistake() -> None:
     item = {"name": "cache", "chart": "charts/cache"}
-    assert list(charts.mistakes(environment(item, item | {"namespace": "charts"}))) == [
+    assert list(charts.conflicts(environment(item, item | {"namespace": "charts"}))) == [
         "slipway_charts[1] (cache): another chart has the same name: write a name of its own"
     ]
 
@@ -81,11 +81,10 @@ def test_two_charts_of_one_name_are_a_mistake() -> None:
 def test_an_item_changes_the_chart_that_an_option_asks_for(monkeypatch: pytest.MonkeyPatch, item: dict[str, Any], changed: dict[str, Any] | None) -> None:
     values = {"image": {"name": "mail", "tag": "1"}, "args": ["a"]}
     monkeypatch.setattr(catalog, "CHARTS", {"mail": catalog.Chart("https://example.org", "postfix", "1.0.0", "mail-system", "app=mail")})
-    monkeypatch.setattr(charts, "ASKING", ())
-    assert "no option of this environment asks for a chart of this name" in next(charts.mistakes(environment({"name": "mail"})))
-    monkeypatch.setattr(charts, "ASKING", (lambda _: {"mail": values},))
+    assert "no option of this environment asks for a chart of this name" in next(charts.conflicts(environment({"name": "mail"})))
+    monkeypatch.setattr(Environment, "asked_charts", {"mail": values})
     found = environment({"name": "mail", **item})
     pinned = {"name": "mail", "chart": "postfix", "repository": "https://example.org", "version": "1.0.0", "namespace": "mail-system"}
     expected = {key: value for key, value in {**pinned, "values": values, "unless_running": "app=mail", **(changed or {})}.items() if value}
     assert charts.wanted(found) == ([] if changed is None else [expected])
-    assert list(charts.mistakes(found)) == []
+    assert list(charts.conflicts(found)) == []

@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, dns
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 ON = {"provider": "external-dns"}
@@ -59,13 +61,13 @@ def values(found: Environment) -> Any:
 )
 def test_mistakes(given: dict[str, Any], settings: dict[str, Any], told: str) -> None:
     found = environment(given, **settings)
-    assert [told in each for each in dns.mistakes(found, ["ingress", "charts"])] == [True] * bool(told)
-    assert list(charts.mistakes(found)) == []
+    assert [told in each for each in dns.conflicts(replace(found, roles=["ingress", "charts"]))] == [True] * bool(told)
+    assert list(charts.conflicts(found)) == []
 
 
 def test_the_chart_touches_no_record_before_the_role_ingress_has_run() -> None:
-    assert "--tags ingress,charts" in next(dns.mistakes(environment(LOCAL), ["charts"]))
-    assert not list(dns.mistakes(environment(LOCAL, OWN), ["charts"]))
+    assert "--tags ingress,charts" in next(dns.conflicts(replace(environment(LOCAL), roles=["charts"])))
+    assert not list(dns.conflicts(replace(environment(LOCAL, OWN), roles=["charts"])))
     assert (values(environment(LOCAL))["policy"], values(environment(LOCAL))["labelFilter"]) == ("create-only", "slipway.platform/no-route")
 
 
@@ -80,12 +82,12 @@ def test_an_instance_of_the_team_is_used_unless_the_inventory_changes_the_chart(
     assert charts.wanted(environment({})) == charts.wanted(environment(LOCAL, TEAMS)) == []
     for item, search in (({"values": {}}, False), ({"install": False}, True)):
         found = environment(LOCAL, TEAMS, slipway_charts=[{"name": "external-dns"} | item])
-        assert dns.view(found, charts.wanted(found))["context"]["search"] is search
-        assert list(charts.mistakes(found)) == []
+        assert dns.view(found)["context"]["search"] is search
+        assert list(charts.conflicts(found)) == []
         assert "txtOwnerId" not in dns.chart(found)["external-dns"], "two instances with one owner delete each other's records"
 
 
 def test_a_release_waits_only_for_names_of_the_load_balancer() -> None:
-    assert dns.view(environment(ON, OWN, **AWS), [])["awaited"] == ["shop.example.com"]
+    assert dns.view(environment(ON, OWN, **AWS))["awaited"] == ["shop.example.com"]
     for found in (environment(LOCAL, OWN), environment({}, OWN, **AWS), environment(ON, OWN, **AWS, slipway_tree={"path": "tree"})):
-        assert dns.view(found, [])["awaited"] == []
+        assert dns.view(found)["awaited"] == []

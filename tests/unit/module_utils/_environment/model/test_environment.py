@@ -7,10 +7,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, login, machine
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, machine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 

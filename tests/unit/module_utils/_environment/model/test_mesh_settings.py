@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts, checks, mesh
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 ISTIO = ["istio-base", "istiod", "istio-cni", "ztunnel"]

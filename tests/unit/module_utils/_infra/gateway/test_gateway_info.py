@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 import random
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -14,11 +15,12 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import certificates, gateway
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.teardown import Seen, Teardown
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates import declaration as certificates
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import declaration as gateway
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import listeners
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import GatewaySpec
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
@@ -272,5 +274,6 @@ def test_both_authorities_are_trusted() -> None:
 def test_only_runs_that_attach_routes_ask_for_the_gateway() -> None:
     asking = [Run(), Run(tags=["ingress"]), Run(tags=["release"]), Run(stage="promote", needs=[])]
     others = [Run(tags=["charts"]), *(Run(stage=stage, needs=[]) for stage in ("rollback", "rollout", "status", "verify"))]
-    assert [gateway.view(environment(), each)["kubeconfig"] for each in (*asking, *others)] == ["/k"] * len(asking) + [""] * len(others)
-    assert not gateway.view(environment(slipway_tree={"path": "tree"}), Run(tags=["release"]))["kubeconfig"]
+    during = [replace(environment(), roles=each.roles, stage=each.stage) for each in (*asking, *others)]
+    assert [gateway.view(each)["kubeconfig"] for each in during] == ["/k"] * len(asking) + [""] * len(others)
+    assert not gateway.view(replace(environment(slipway_tree={"path": "tree"}), roles=["release"]))["kubeconfig"]

@@ -4,27 +4,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, values
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.options import is_on
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 
 ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
 """For kustomize-controller. By default, it looks at a dependency twice a minute, and a correction waits for the pods that it should replace."""
 _LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
 
 
-def installs(settings: Settings) -> bool:
+def installs(settings: SettingsLike) -> bool:
     tree = settings.slipway_tree
     return bool(tree.get("path")) and tree.get("controller") == "flux" and is_on(tree.get("install"))
 
 
-def chart(environment: Environment) -> dict[str, dict[str, Any]]:
+def chart(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
     """Return the values of Flux's chart."""
     if not installs(environment.settings):
         return {}
@@ -32,18 +31,27 @@ def chart(environment: Environment) -> dict[str, dict[str, Any]]:
     return {"flux": {**unused, "kustomizeController": {"container": {"additionalArgs": list(ARGUMENTS)}}}}
 
 
-def is_pulled(settings: Settings, item: Mapping[str, Any]) -> bool:
+def is_pulled(settings: SettingsLike, item: Mapping[str, Any]) -> bool:
     """Tell whether a chart of the team becomes a HelmRelease."""
     return _takes_charts(settings) and not _obstacle(item) and (item.get("pulled") is None or is_on(item["pulled"]))
 
 
-def notes(environment: Environment, own: list[Mapping[str, Any]]) -> list[str]:
+def notes(environment: EnvironmentLike, own: list[Mapping[str, Any]]) -> list[str]:
     """Name the charts of the team that Flux can't install."""
     staying = [item for item in own if _takes_charts(environment.settings) and item.get("pulled") is None and _obstacle(item)]
     return [f"runs install the chart {item.get('name')}, not Flux, because {_obstacle(item)}" for item in staying]
 
 
-def mistakes(settings: Settings) -> Iterator[str]:
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
+    settings, login = environment.settings, environment.settings.slipway_tree.get("login_files")
+    yield from _installation(settings)
+    yield from _pulled_charts(settings)
+    # Only a run that points Flux at the tree needs the files; a pipeline that releases has none.
+    if "charts" in environment.roles and installs(settings) and isinstance(login, Mapping):
+        yield from unreadable(login, Path.cwd())
+
+
+def _installation(settings: SettingsLike) -> Iterator[str]:
     tree, login = settings.slipway_tree, settings.slipway_tree.get("login_files")
     for key in (key for key in ("install", "charts") if is_on(tree.get(key))):
         if tree.get("controller") != "flux" or not tree.get("path"):
@@ -56,15 +64,12 @@ def mistakes(settings: Settings) -> Iterator[str]:
         yield "slipway_tree.login_files has no effect without install: true and repository: write both, or remove it"
     if isinstance(login, Mapping) and set(login) - {"ca.crt"} not in _LOGINS:
         yield "slipway_tree.login_files: write the files for username and password, for bearerToken, or for identity and known_hosts; ca.crt may be added"
-    for item in (item for item in settings.slipway_charts if isinstance(item, Mapping) and is_on(item.get("pulled"))):
+
+
+def _pulled_charts(settings: SettingsLike) -> Iterator[str]:
+    for item in (item for item in settings.chart_items if is_on(item.get("pulled"))):
         if why := _obstacle(item) or ("" if _takes_charts(settings) else "slipway_tree has neither install: true nor charts: true"):
             yield f"slipway_charts: {item.get('name')} can't be pulled, because {why}: remove its key pulled"
-
-
-def unreadable_login(settings: Settings, roles: Collection[str], folder: Path) -> list[str]:
-    """Only a run that points Flux at the tree needs the files; a pipeline that releases has none."""
-    login = settings.slipway_tree.get("login_files")
-    return unreadable(login, folder) if "charts" in roles and installs(settings) and isinstance(login, Mapping) else []
 
 
 def _source(tree: Mapping[str, Any]) -> Iterator[str]:
@@ -81,7 +86,7 @@ def _source(tree: Mapping[str, Any]) -> Iterator[str]:
         yield "slipway_tree.repository is read by SSH, which needs a key: write login_files: {identity: <private key>, known_hosts: <file>}"
 
 
-def _takes_charts(settings: Settings) -> bool:
+def _takes_charts(settings: SettingsLike) -> bool:
     tree = settings.slipway_tree
     return bool(tree.get("path")) and tree.get("controller") == "flux" and is_on(tree.get("install") if tree.get("charts") is None else tree["charts"])
 
@@ -93,3 +98,9 @@ def _obstacle(item: Mapping[str, Any]) -> str:
     if not (item.get("repository") or reference.startswith("oci://")) or not item.get("version") or "@" in reference:
         return "it is not named by repository and version"
     return ""
+
+
+_VARIABLES: Variables = {
+    "slipway_tree": ("Folder for the manifests of a cluster that pulls them.", {"like": "_delivery.gitops.options.OPTIONS.tree", "optional": True}),
+}
+FEATURE = Feature(_VARIABLES, conflicts=conflicts, charts=chart)

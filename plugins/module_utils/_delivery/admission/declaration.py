@@ -8,8 +8,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 
 HELPERS = {
     "postgres": ("image",),  # BusyBox, for run and shell
@@ -22,7 +22,8 @@ _IMAGE = re.compile(r"[a-zA-Z0-9][a-zA-Z0-9._:/-]{0,254}(@sha256:[0-9a-f]{64})?"
 _WORDS = {"true": True, "yes": True, "false": False, "no": False}
 
 
-def mistakes(value: Mapping[str, Any]) -> Iterator[str]:
+def mistakes(settings: SettingsLike) -> Iterator[str]:
+    value = settings.own["slipway_admission"]
     if _enabled(value) is None:
         yield f"slipway_admission.enabled is {printable(str(value['enabled']))}: write true or false"
     images = value.get("images") or []
@@ -34,10 +35,10 @@ def mistakes(value: Mapping[str, Any]) -> Iterator[str]:
             yield f"slipway_admission.images has {printable(str(image))}: write one image, such as registry.example.com/tools@sha256:<64 digits>"
 
 
-def view(environment: Environment) -> dict[str, Any]:
+def view(environment: EnvironmentLike) -> dict[str, Any]:
     """Return ``slipway.admission``, the option ``admission`` of ``serving_admit``."""
-    value = environment.settings.slipway_admission
-    own = [] if any(mistakes(value)) else value.get("images") or []
+    value = environment.settings.own["slipway_admission"]
+    own = [] if any(mistakes(environment.settings)) else value.get("images") or []
     helpers = [_at(environment.results.of(role), path) for role, path in HELPERS.items()]
     return {"enabled": bool(_enabled(value)), "images": [*(image for image in helpers if "@" in image), *own]}
 
@@ -50,3 +51,12 @@ def _at(value: Any, path: tuple[str, ...]) -> str:
     for name in path:
         value = (value or {}).get(name)
     return str(value or "")
+
+
+_VARIABLES: Variables = {
+    "slipway_admission": (
+        "Makes the cluster admit only released images, and these C(images), beside the services.",
+        {"like": "_delivery.admission.options.ADMISSION"},
+    ),
+}
+FEATURE = Feature(_VARIABLES, reads={"slipway_admission": {}}, mistakes=mistakes, view={"admission": view})

@@ -7,25 +7,24 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, Option, SettingsLike
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import charts
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
 _SCRAPED = ("ingress", "postgres", *SERVERS, "release")
 """The roles with the input ``<role>_scrape_namespaces``, whose default is the namespace observability."""
 
 
-def _servers(settings: Settings) -> dict[str, Mapping[str, Any]]:
+def _servers(settings: SettingsLike) -> dict[str, Mapping[str, Any]]:
     names = ("observability_prometheus", "observability_loki", "observability_otlp", "observability_jaeger")
     return {name: getattr(settings, name) for name in names} if settings.has_stack else {}
 
 
-def _namespace(settings: Settings) -> str:
+def _namespace(settings: SettingsLike) -> str:
     return str(settings.observability_prometheus.get("namespace") or "monitoring")
 
 
-def view(environment: Environment, waiting_dir: str) -> dict[str, Any]:
+def view(environment: EnvironmentLike) -> dict[str, Any]:
     """``checked_first``: the stack is there before the run. ``secret_files``: where the values of its secrets are until the store has them."""
     settings = environment.settings
     own = {chart["namespace"] for chart in charts.wanted(environment)} if settings.has_stack else set()
@@ -34,18 +33,18 @@ def view(environment: Environment, waiting_dir: str) -> dict[str, Any]:
     items = [item for item in settings.slipway_secrets if isinstance(item, Mapping) and item.get("name") in used]
     return {
         "checked_first": settings.has_stack and not from_charts,
-        "secret_files": {item["name"]: str(item.get("file") or f"{waiting_dir}/{item['name']}") for item in items if "name" in item},
+        "secret_files": {item["name"]: str(item.get("file") or f"{settings.waiting_dir}/{item['name']}") for item in items if "name" in item},
     }
 
 
-def scrapers(environment: Environment) -> dict[str, list[str]]:
+def scrapers(environment: EnvironmentLike) -> dict[str, list[str]]:
     """Return the inputs that admit the reader of the metrics, unless their defaults do."""
     settings = environment.settings
     name = _namespace(settings) if settings.has_stack else environment.namespaces["observability"] if environment.observed else "observability"
     return {} if name == "observability" else {f"{role}_scrape_namespaces": [name] for role in _SCRAPED}
 
 
-def mistakes(environment: Environment) -> Iterator[str]:
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
     settings = environment.settings
     if settings.has_stack and not settings.observability_prometheus:
         yield "observability_provider is existing, which needs observability_prometheus: write it like {url: http://prometheus-operated.monitoring.svc:9090}"
@@ -57,3 +56,14 @@ def mistakes(environment: Environment) -> Iterator[str]:
             yield f"{setting}.secret can't be read from AWS Secrets Manager: write secret_file, a private file with its value"
         elif name and name not in given:  # not quoted, since it may be the password itself
             yield f"{setting}.secret names no secret with a value of yours: add {{name: <that name>, own: true}} to slipway_secrets"
+
+
+_INPUTS: Mapping[str, Option] = {
+    **{
+        f"observability_{name}": {"like": f"_operations.observability.options.OBSERVABILITY_STACK_INFO.{name}"}
+        for name in ("prometheus", "loki", "otlp", "jaeger", "grafana")
+    },
+    "observability_receivers": {"like": "_operations.observability.options.OPTIONS.receivers"},
+    "observability_tolerations": {"like": "_operations.observability.options.OBSERVABILITY_CLUSTER_INFO.tolerations"},
+}
+FEATURE = Feature(inputs=_INPUTS, conflicts=conflicts, view={"stack": view, "scrapers": scrapers})

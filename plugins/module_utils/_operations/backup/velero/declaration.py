@@ -10,8 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import catalog
 
 _NAME = "slipway_backups.velero"
@@ -19,9 +18,9 @@ _VERSION = "v1.18.3"
 _PLUGIN = "docker.io/velero/velero-plugin-for-aws:v1.14.3"
 
 
-def values(environment: Environment) -> dict[str, dict[str, Any]]:
+def values(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
     """Return the chart's values. They are the same for all environments of a cluster, and have no location and no credentials."""
-    if _given(environment.settings) is None or any(map(_is_teams_velero, _charts(environment.settings))):
+    if _given(environment.settings) is None or any(map(_is_teams_velero, environment.settings.chart_items)):
         return {}
     plugin = {"name": "velero-plugin-for-aws", "image": _PLUGIN, "volumeMounts": [{"name": "plugins", "mountPath": "/target"}]}
     return {
@@ -37,20 +36,20 @@ def values(environment: Environment) -> dict[str, dict[str, Any]]:
     }
 
 
-def view(environment: Environment) -> dict[str, Any]:
+def view(environment: EnvironmentLike) -> dict[str, Any]:
     """``namespaces``: those of the team's charts. The inventory alone brings back a maker's chart."""
-    own = [item for item in _charts(environment.settings) if str(item.get("name")) not in catalog.CHARTS and item.get("install") is not False]
+    own = [item for item in environment.settings.chart_items if str(item.get("name")) not in catalog.CHARTS and item.get("install") is not False]
     namespaces = {str(item.get("namespace") or environment.namespaces["charts"]) for item in own}
     return {"wanted": _given(environment.settings) is not None, "namespaces": sorted(namespaces)}
 
 
-def namespace(settings: Settings) -> str:
+def namespace(settings: SettingsLike) -> str:
     """Return the namespace of Velero's chart."""
-    chosen = (str(item["namespace"]) for item in _charts(settings) if item.get("name") == "velero" and item.get("namespace"))
+    chosen = (str(item["namespace"]) for item in settings.chart_items if item.get("name") == "velero" and item.get("namespace"))
     return next(chosen, catalog.CHARTS["velero"].namespace)
 
 
-def mistakes(environment: Environment) -> Iterator[str]:
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
     settings, given = environment.settings, _given(environment.settings)
     if given is None:
         if settings.slipway_backups.get("velero", {}) is None:
@@ -69,8 +68,8 @@ def mistakes(environment: Environment) -> Iterator[str]:
             yield f"{_NAME}.secrets would save Slipway's own passwords and keys in {name} without encryption: remove secrets, or that namespace"
 
 
-def _given(settings: Settings) -> Mapping[str, Any] | None:
-    given = settings.slipway_backups.get("velero") if isinstance(settings.slipway_backups, Mapping) else None
+def _given(settings: SettingsLike) -> Mapping[str, Any] | None:
+    given = settings.slipway_backups.get("velero")
     return given if isinstance(given, Mapping) else None
 
 
@@ -80,5 +79,4 @@ def _is_teams_velero(item: Mapping[str, Any]) -> bool:
     return bool(item.get("name") == "velero" and item.get("chart") and isinstance(own, Mapping) and own.get("backupStorageLocation"))
 
 
-def _charts(settings: Settings) -> list[Mapping[str, Any]]:
-    return [item for item in settings.slipway_charts if isinstance(item, Mapping)]
+FEATURE = Feature(conflicts=conflicts, view={"velero": view}, charts=values)

@@ -7,13 +7,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import gateway_spec
 
 
-def view(environment: Environment, run: Run) -> dict[str, Any]:
+def view(environment: EnvironmentLike) -> dict[str, Any]:
     """``kubeconfig``: the cluster in which the first check reads the gateway; "" if it does not. ``addresses``: those of all routes."""
     settings = environment.settings
     if not settings.has_gateway:
@@ -21,15 +19,20 @@ def view(environment: Environment, run: Run) -> dict[str, Any]:
     routes = [route for service in (environment.score.get("services") or {}).values() for route in service["routes"]]
     addresses = [{"namespace": settings.slipway_namespace, "host": route["host"], "path": route["path"]} for route in routes]
     pages = [{"namespace": environment.namespaces["observability"], "host": environment.observability_host}] if environment.observed else []
-    return {"kubeconfig": environment.kubeconfig if _checks_first(settings, run) else "", "addresses": [*addresses, *pages]}
+    return {"kubeconfig": environment.kubeconfig if _checks_first(environment) else "", "addresses": [*addresses, *pages]}
 
 
-def _checks_first(settings: Settings, run: Run) -> bool:
+def _checks_first(environment: EnvironmentLike) -> bool:
     """A cluster that pulls its state may be out of reach of a release."""
-    releases = ("release" in run.roles or run.stage == "promote") and not settings.slipway_tree.get("path")
-    return releases or "ingress" in run.roles
+    releases = ("release" in environment.roles or environment.stage == "promote") and not environment.tree
+    return releases or "ingress" in environment.roles
 
 
-def mistakes(settings: Settings) -> Iterator[str]:
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
+    settings = environment.settings
     if settings.has_gateway and "ingress_gateway" not in settings.unset:
         yield from gateway_spec.mistakes(settings.ingress_gateway)
+
+
+_INPUTS = {"ingress_gateway": {"like": "_infra.gateway.options.OPTIONS.gateway", "optional": True}}
+FEATURE = Feature(inputs=_INPUTS, conflicts=conflicts, view={"gateway": view})

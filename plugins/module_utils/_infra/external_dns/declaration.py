@@ -6,16 +6,16 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import instances, registry
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
 NAME = "external-dns"
 """Of the provider, the release and the service account."""
@@ -30,11 +30,11 @@ _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9._/-]{0,127}")
 _OF_MARKS = ("registry", "txtOwnerId", "txtPrefix", "txtSuffix")
 
 
-def is_on(settings: Settings) -> bool:
-    return settings.ingress_dns.get("provider") == NAME
+def is_on(settings: SettingsLike) -> bool:
+    return bool(settings.own["ingress_dns"].get("provider") == NAME)
 
 
-def view(environment: Environment, charts: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+def view(environment: EnvironmentLike) -> dict[str, Any]:
     """Return ``slipway.dns``. ``context``: the role's input. ``awaited``: the host names that must lead to the load balancer after a release."""
     settings, result = environment.settings, _result(environment)
     item = _item(settings)
@@ -42,7 +42,7 @@ def view(environment: Environment, charts: Sequence[Mapping[str, Any]]) -> dict[
         "environment": environment.name,
         "domain": settings.slipway_domain,
         "cluster": settings.eks_name if settings.cluster_provider == "eks" else "",
-        "namespace": next((each["namespace"] for each in charts if each.get("name") == NAME), environment.namespaces["charts"]),
+        "namespace": next((each["namespace"] for each in charts.wanted(environment) if each.get("name") == NAME), environment.namespaces["charts"]),
         "search": not item or item.get("install") is False,
         "earlier": result,
     }
@@ -52,14 +52,14 @@ def view(environment: Environment, charts: Sequence[Mapping[str, Any]]) -> dict[
     return {"used": is_on(settings) or bool(result), "context": context, "awaited": awaited}
 
 
-def chart(environment: Environment) -> dict[str, dict[str, Any]]:
+def chart(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
     """Return the values for an instance that publishes only this environment's routes. None, if the team's instance does that."""
     settings, result = environment.settings, _result(environment)
     if not is_on(settings) or (result.get("found") and not _item(settings)):
         return {}
     zone, zone_id = (str(result.get(key) or _zone(settings).get(key) or "") for key in ("zone", "zone_id"))
     gateway = environment.results.of("ingress").get("gateway") or {}
-    hosted_by = settings.ingress_dns.get("hosted_by") or "aws"
+    hosted_by = settings.own["ingress_dns"].get("hosted_by") or "aws"
     # Slipway's own gateway takes only the environment's routes. A team's gateway has those of others, too.
     arguments = {"gateway-name": gateway.get("name"), "zone-id-filter": zone_id, "namespace": _shares_gateway(settings) and settings.slipway_namespace}
     owner = "" if result.get("found") else (result.get("registry") or {}).get("owner")
@@ -83,10 +83,9 @@ def chart(environment: Environment) -> dict[str, dict[str, Any]]:
     return {NAME: {key: value for key, value in chosen.items() if value}}
 
 
-def mistakes(environment: Environment, roles: Sequence[str]) -> Iterator[str]:
-    """Yield a message for each mistake. ``roles``: those of this run."""
-    settings = environment.settings
-    given = settings.ingress_dns
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
+    settings, roles = environment.settings, environment.roles
+    given = settings.own["ingress_dns"]
     provider = given.get("provider") or _PROVIDERS[0]
     if provider not in _PROVIDERS:
         yield f"ingress_dns.provider is {printable(str(provider))}: write {' or '.join(_PROVIDERS)}"
@@ -108,19 +107,19 @@ def mistakes(environment: Environment, roles: Sequence[str]) -> Iterator[str]:
         yield "ingress_dns is new, and the role ingress must prepare the records for external-dns first: run with --tags ingress,charts"
 
 
-def _result(environment: Environment) -> Mapping[str, Any]:
+def _result(environment: EnvironmentLike) -> Mapping[str, Any]:
     return environment.results.of("ingress").get("dns") or {}
 
 
-def _item(settings: Settings) -> Mapping[str, Any]:
-    return next((item for item in settings.slipway_charts if isinstance(item, Mapping) and item.get("name") == NAME), {})
+def _item(settings: SettingsLike) -> Mapping[str, Any]:
+    return next((item for item in settings.chart_items if item.get("name") == NAME), {})
 
 
-def _zone(settings: Settings) -> Mapping[str, Any]:
-    return settings.ingress_aws if settings.ingress_provider == "aws" else settings.ingress_dns
+def _zone(settings: SettingsLike) -> Mapping[str, Any]:
+    return settings.ingress_aws if settings.ingress_provider == "aws" else settings.own["ingress_dns"]
 
 
-def _shares_gateway(settings: Settings) -> bool:
+def _shares_gateway(settings: SettingsLike) -> bool:
     return settings.ingress_provider == "existing"
 
 
@@ -142,16 +141,16 @@ def _with_load_balancer(given: Mapping[str, Any]) -> Iterator[str]:
         yield "ingress_dns.hosted_by: with ingress_provider: aws, the zone is in Route 53, where ACM validates the certificate: leave it out"
 
 
-def _domain(settings: Settings) -> Iterator[str]:
-    domain, zone = settings.slipway_domain, str(settings.ingress_dns.get("zone") or "").lower().removesuffix(".")
+def _domain(settings: SettingsLike) -> Iterator[str]:
+    domain, zone = settings.slipway_domain, str(settings.own["ingress_dns"].get("zone") or "").lower().removesuffix(".")
     if not zone:
         yield f"ingress_dns.zone: set it to the DNS zone that contains {domain}"
     elif not f".{domain}".endswith(f".{zone}"):
         yield f"slipway_domain is {domain}, which is not in the zone {printable(zone)} (ingress_dns.zone), so it would get no record: correct one of them"
 
 
-def _targets(settings: Settings) -> Iterator[str]:
-    targets = settings.ingress_dns.get("targets")
+def _targets(settings: SettingsLike) -> Iterator[str]:
+    targets = settings.own["ingress_dns"].get("targets")
     if _shares_gateway(settings):
         if targets:
             yield "ingress_dns.targets: the names lead to the address of your Gateway: leave it out, or annotate the Gateway (docs/external-dns.md)"
@@ -182,3 +181,6 @@ def _values(given: Any) -> Iterator[str]:
     yield from (f"{where}.{key} would change the marks of the records: leave it out; ingress_dns.owner sets the owner" for key in _OF_MARKS if key in given)
     if not isinstance(given.get("extraArgs", {}), Mapping):
         yield f"{where}.extraArgs would replace the arguments that confine the instance: write a mapping, such as {{aws-zone-type: public}}"
+
+
+FEATURE = Feature(reads={"ingress_dns": {}}, conflicts=conflicts, view={"dns": view}, charts=chart)

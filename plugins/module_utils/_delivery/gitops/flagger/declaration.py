@@ -4,17 +4,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger.flagger_settings import TESTER
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import catalog
 
 _FLAGGER = "flagger"
 
 
-def charts(environment: Environment) -> dict[str, dict[str, Any]]:
+def charts(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
     """Return the values by the name of the release. Flagger keeps its default labels, so that ours and a team's own behave alike."""
     if environment.settings.slipway_tree.get("rollouts") != _FLAGGER:
         return {}
@@ -31,10 +30,10 @@ def charts(environment: Environment) -> dict[str, dict[str, Any]]:
     }
 
 
-def view(environment: Environment) -> dict[str, Any]:
+def view(environment: EnvironmentLike) -> dict[str, Any]:
     """Return ``slipway.flagger``, the option ``flagger`` of ``manifest_tree``."""
     settings, own = environment.settings, environment.namespaces["charts"]
-    moved = {str(item.get("name")): item.get("namespace") for item in settings.slipway_charts if isinstance(item, Mapping)}
+    moved = {str(item.get("name")): item.get("namespace") for item in settings.chart_items}
     tester = moved.get(TESTER) or own
     return {
         "namespace": moved.get(_FLAGGER) or catalog.CHARTS[_FLAGGER].namespace,
@@ -47,7 +46,7 @@ def view(environment: Environment) -> dict[str, Any]:
     }
 
 
-def _metrics(environment: Environment) -> dict[str, Any]:
+def _metrics(environment: EnvironmentLike) -> dict[str, Any]:
     if environment.observed:
         namespace = environment.namespaces["observability"]
         return {"metrics_url": f"http://metrics.{namespace}.svc:8428", "metrics_namespace": namespace}
@@ -56,3 +55,6 @@ def _metrics(environment: Environment) -> dict[str, Any]:
     server = environment.settings.observability_prometheus
     login = bool(server.get("secret") or server.get("secret_file"))
     return {"metrics_url": server.get("url", ""), "metrics_environment": environment.name, "metrics_tenant": server.get("tenant", ""), "metrics_login": login}
+
+
+FEATURE = Feature(view={"flagger": view}, charts=charts)

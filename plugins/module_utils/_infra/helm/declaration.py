@@ -5,16 +5,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import nearest
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import unknown_keys
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import dns, flagger, gitops, mesh, velero
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import catalog
 
 _KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt", "unless_running", "install", "pulled")
@@ -22,16 +20,13 @@ _KEYS = ("name", "chart", "repository", "version", "namespace", "values", "adopt
 _NAME = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,51}[a-z0-9])?")
 _NAMESPACE = re.compile(r"[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?")
 
-ASKING: tuple[Callable[[Environment], Mapping[str, Mapping[str, Any]]], ...] = (dns.chart, mesh.charts, flagger.charts, velero.values, gitops.chart)
-"""A function for each option that needs charts of ``makers.CHARTS``. It returns their values by the name of the release; none if the option is off."""
 
-
-def wanted(environment: Environment) -> list[dict[str, Any]]:
+def wanted(environment: EnvironmentLike) -> list[dict[str, Any]]:
     """Return the charts, each with its namespace. Folders and archives of the project have absolute paths."""
     settings, default = environment.settings, environment.namespaces["charts"]
-    asked, given = _asked(environment), _items(settings)
+    asked, given = _asked(environment), settings.chart_items
     changes = {str(item.get("name")): item for item in given}
-    items = [_changed(item, changes.get(name, {})) for name, item in asked.items()] + [_pulled(settings, item) for item in own(environment)]
+    items = [_changed(item, changes.get(name, {})) for name, item in asked.items()] + [_pulled(environment, item) for item in own(environment)]
     return [
         {key: item[key] for key in item if key != "install"} | {"namespace": item.get("namespace") or default, "chart": _reference(settings, item)}
         for item in map(_in_registry, items)
@@ -39,13 +34,13 @@ def wanted(environment: Environment) -> list[dict[str, Any]]:
     ]
 
 
-def own(environment: Environment) -> list[Mapping[str, Any]]:
+def own(environment: EnvironmentLike) -> list[Mapping[str, Any]]:
     """Return the charts that the team has added."""
     asked = _asked(environment)
-    return [item for item in _items(environment.settings) if str(item.get("name")) not in asked and item.get("install") is not False]
+    return [item for item in environment.settings.chart_items if str(item.get("name")) not in asked and item.get("install") is not False]
 
 
-def clients(environment: Environment) -> list[str]:
+def clients(environment: EnvironmentLike) -> list[str]:
     """Return the namespaces whose pods may connect to those of charts."""
     names = environment.namespaces
     agents = [f"{names['observability']}-agents"] if environment.settings.has_stack else []  # a chart may be the Loki that they send to
@@ -53,13 +48,13 @@ def clients(environment: Environment) -> list[str]:
     return [environment.settings.slipway_namespace, own or names["ingress"], names["observability"], *agents]
 
 
-def files(settings: Settings) -> dict[str, str]:
+def files(settings: SettingsLike) -> dict[str, str]:
     """Return the file that must exist for each chart of the project, by a name for messages."""
-    paths = {str(item.get("name")): Path(_reference(settings, item)) for item in _items(settings) if item.get("chart") and _is_local(item)}
+    paths = {str(item.get("name")): Path(_reference(settings, item)) for item in settings.chart_items if item.get("chart") and _is_local(item)}
     return {f"slipway_charts ({name})": str(path if path.suffix == ".tgz" else path / "Chart.yaml") for name, path in paths.items()}
 
 
-def mistakes(environment: Environment) -> Iterator[str]:
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
     """Yield a message for each mistake, with its place and a correction."""
     taken = {environment.settings.slipway_namespace, *environment.namespaces.values()} - {environment.namespaces["charts"]}
     seen, asked = set(), _asked(environment)
@@ -85,13 +80,13 @@ def _in_registry(item: Mapping[str, Any]) -> Mapping[str, Any]:
     return {key: item[key] for key in item if key != "repository"} | {"chart": f"{repository.rstrip('/')}/{item.get('chart')}"}
 
 
-def _pulled(settings: Settings, item: Mapping[str, Any]) -> dict[str, Any]:
-    return {key: item[key] for key in item if key != "pulled"} | ({"pulled": True} if gitops.is_pulled(settings, item) else {})
+def _pulled(environment: EnvironmentLike, item: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: item[key] for key in item if key != "pulled"} | ({"pulled": True} if environment.is_pulled(item) else {})
 
 
-def _asked(environment: Environment) -> dict[str, dict[str, Any]]:
+def _asked(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
     """Return the makers' charts that the options ask for, by name."""
-    values = {name: each for asks in ASKING for name, each in asks(environment).items()}
+    values = environment.asked_charts
     return {
         name: {"name": name, "chart": each.chart, "repository": each.repository, "version": each.version, "namespace": each.namespace, "values": values[name]}
         | ({"unless_running": each.running} if each.running else {})
@@ -113,15 +108,11 @@ def _merged(ours: Mapping[str, Any], theirs: Mapping[str, Any]) -> dict[str, Any
     return {**ours, **theirs, **{key: _merged(ours[key], theirs[key]) for key in both}}
 
 
-def _items(settings: Settings) -> list[Mapping[str, Any]]:
-    return [item for item in settings.slipway_charts if isinstance(item, Mapping)]
-
-
 def _is_local(item: Mapping[str, Any]) -> bool:
     return not item.get("repository") and "://" not in str(item.get("chart"))
 
 
-def _reference(settings: Settings, item: Mapping[str, Any]) -> str:
+def _reference(settings: SettingsLike, item: Mapping[str, Any]) -> str:
     chart = str(item.get("chart") or "")
     return str(Path(settings.slipway_project_dir) / Path(chart).expanduser()) if _is_local(item) else chart
 
@@ -158,3 +149,15 @@ def _place(item: Mapping[str, Any], taken: set[str]) -> Iterator[str]:
         yield "namespace: write 1 to 63 of a-z, 0-9 and -, not beginning or ending with -"
     elif namespace in taken:
         yield f"namespace {namespace} denies connections that no service asks for, so the chart's pods could not work there: leave it out, or write another one"
+
+
+_VARIABLES: Variables = {
+    "slipway_charts": (
+        "Helm charts to install beside the services. An item with the name of a chart that an option asks for changes that chart.",
+        {
+            "like": "charts_wanted",
+            "more": {"chart": {"required": False}, "install": {"type": "bool", "description": "Write V(false) to leave the chart out."}},
+        },
+    ),
+}
+FEATURE = Feature(_VARIABLES, conflicts=conflicts, view={"charts": wanted, "charts_clients": clients})

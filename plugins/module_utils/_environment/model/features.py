@@ -1,0 +1,41 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The table of features. Their mistakes appear in this order."""
+
+from __future__ import annotations
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import declaration as admission
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import declaration as flagger
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import declaration as promotion
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import declaration as scan
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates import declaration as certificates
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
+from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import declaration as gateway
+from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
+from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import declaration as login
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.velero import declaration as velero
+from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import declaration as costs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import declaration as stack
+from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import declaration as sleep
+
+FEATURES = (
+    login.FEATURE,
+    sleep.FEATURE,
+    admission.FEATURE,
+    mesh.FEATURE,
+    charts.FEATURE,
+    stack.FEATURE,
+    dns.FEATURE,
+    velero.FEATURE,
+    gateway.FEATURE,
+    gitops.FEATURE,
+    flagger.FEATURE,
+    certificates.FEATURE,
+    backups.FEATURE,
+    promotion.FEATURE,
+    scan.FEATURE,
+    costs.FEATURE,
+)

@@ -1,0 +1,68 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The certificates of an environment: where to find them, and the variables ``certificates_*``."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, EnvironmentLike, Feature, Option, Variables
+
+
+def sources(environment: EnvironmentLike) -> dict[str, Any]:
+    """Return the options of ``certificate_expiry_info``: certificates that the roles declare, the environment's folder, and additions of the inventory."""
+    settings = environment.settings
+    declared = [value for _, value in environment.results.owned("certificates")]
+
+    def of_roles(kind: str) -> list[Any]:
+        return [each for value in declared for each in value.get(kind) or ()]
+
+    access = {"region": settings.aws_region, "profile": settings.aws_profile}
+    clusters = [{"kubeconfig": environment.kubeconfig}] if environment.kubeconfig else []
+    return {
+        "endpoints": [*of_roles("endpoints"), *settings.own["certificates_endpoints"]],
+        "files": [*settings.own["certificates_files"]],
+        "kubernetes": [*clusters, *settings.own["certificates_kubernetes"]],
+        "cluster": [*of_roles("cluster"), *settings.own["certificates_cluster"]],
+        # The roles declare the AWS services; the inventory has the region and the profile.
+        "aws": [*({**each, **access} for each in of_roles("aws")), *settings.own["certificates_aws"]],
+        "own": [{"path": settings.slipway_state_dir}],
+        "ca_file": settings.own["certificates_ca_file"] or _authority(environment),
+        # An existing registry or gateway may have an authority of its own.
+        "more_ca_files": [
+            path
+            for role in ("registry", "ingress")
+            if getattr(settings, f"{role}_provider") == "existing" and (path := environment.results.of(role).get("ca_file"))
+        ],
+    }
+
+
+def _authority(environment: EnvironmentLike) -> str:
+    """Return the authority to trust besides the system's: the local one, or that of an existing registry. A gateway with ACME needs none."""
+    gateway, registry = (environment.results.of(role).get("ca_file") or "" for role in ("ingress", "registry"))
+    return str(registry if environment.gateway_by_acme or environment.settings.has_gateway else gateway or registry)
+
+
+_ENDPOINTS: Option = {"elements": "raw", "keys": "_infra.certificates.expiry.endpoints.endpoint_spec.KEYS"}
+_ACM = dict.fromkeys(("arn", "name", "certificate", "certificate_file", "key_file", "region", "profile", "endpoint_url"), TEXT) | {"tags": {"type": "dict"}}
+_VARIABLES: Variables = {
+    "certificates_endpoints": ("Further servers whose certificates C(certificates.yml) checks.", _ENDPOINTS),
+    "certificates_files": ("Further files to check.", {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"}),
+    "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "_infra.certificates.expiry.options.OPTIONS.kubernetes"}),
+    "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "_infra.certificates.expiry.options.OPTIONS.cluster"}),
+    "certificates_aws": ("Further regions of AWS to check.", {"like": "_infra.certificates.expiry.options.OPTIONS.aws"}),
+    "certificates_acm": ("Certificates to import into ACM after each renewal.", {"elements": "dict", "options": _ACM}),
+    "certificates_ca_file": ("Authorities to trust besides those of the machine. Defaults to the environment's own.", {}),
+    "certificates_exclude": (
+        "Shell patterns for certificates to leave out: names of rows, hosts, objects, files or folders.",
+        {"type": "list", "elements": "str"},
+    ),
+    "certificates_thresholds": ("Time left at which a certificate gets a warning, or is critical.", {"like": "_infra.certificates.expiry.options.THRESHOLDS"}),
+}
+_LISTS = [f"certificates_{name}" for name in ("endpoints", "files", "kubernetes", "cluster", "aws", "acm")]
+FEATURE = Feature(
+    _VARIABLES,
+    inputs={"ingress_acme": {"more": {"challenge": {"like": "_infra.certificates.acme.options.OPTIONS.challenge"}}}},
+    reads={**dict.fromkeys(_LISTS, ()), "certificates_ca_file": ""},
+    view={"certificate_sources": sources},
+)
