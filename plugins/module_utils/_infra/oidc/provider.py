@@ -16,7 +16,6 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import read as x509
 
 PREFIX = "sso:"
 """Separates the provider's users and groups from those of Kubernetes."""
@@ -88,6 +87,9 @@ def check_prefix(name: str, prefix: str) -> None:
 
 
 def _authority(path: Path) -> str:
+    # Here, since every task reads the settings, and only few of them have an authority.
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import read as x509
+
     try:
         text = path.read_text()
         found = [x509.certificate(der) for label, der in x509.pem_blocks(text.encode()) if label in x509.CERTIFICATES and der]

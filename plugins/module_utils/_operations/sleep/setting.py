@@ -8,10 +8,12 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
-from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.openings import Weekly, Window
+
+if TYPE_CHECKING:
+    from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.openings import Window
 
 _USUAL_HOURS = 60
 
@@ -42,7 +44,11 @@ class Setting:
 
     @property
     def weekly_hours(self) -> float:
-        times = self.hours.times if self.hours else None
+        if not self.hours:
+            return _USUAL_HOURS
+        from ansible_collections.slipway.platform.plugins.module_utils._base.schedule.openings import Weekly
+
+        times = self.hours.times
         return len(times.days) * ((times.end - times.start) % 1440 or 1440) / 60 if isinstance(times, Weekly) else _USUAL_HOURS
 
 
