@@ -47,7 +47,7 @@ class Renewal:
     @property
     def due(self) -> list[Row]:
         """Certificates of the environment whose time for renewal has come."""
-        return [row for row in (*self.ours, *self._held()) if row.get("renew_at") and row["renew_at"] <= str(stamp(utc_now()))]
+        return [row for row in (*self.ours, *self._held()) if row.get("renew_at") and row["renew_at"] <= stamp(utc_now())]
 
     @property
     def renewers(self) -> list[str]:

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
@@ -294,7 +295,7 @@ class Environment:
     @property
     def otlp(self) -> dict[str, Any]:
         """The receiver of spans, as in the result of the role observability. The gateway and a first release need it before that role has run."""
-        namespace, labels = self.namespaces["observability"], {"app.kubernetes.io/name": "otlp", "app.kubernetes.io/component": "observability"}
+        namespace, labels = self.namespaces["observability"], {NAME: "otlp", COMPONENT: "observability"}
         runs = self.observed or (self.settings.has_stack and self.settings.observability_otlp)
         return {"endpoint": f"http://otlp.{namespace}.svc:4318", "port": 4318, "namespace": namespace, "pod_labels": labels} if runs else {}
 

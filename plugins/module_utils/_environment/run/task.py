@@ -58,33 +58,33 @@ def _elsewhere(environment: str, aws: dict[str, Any], progress: Progress) -> lis
 
 
 def results(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Kept:
-    home = StateBackend.of(params["home"]) if params["home"] and not check_mode else None
+    backend = StateBackend.of(params["home"]) if params["home"] and not check_mode else None
     if params["state"] == "absent":
-        return kept.Kept(state.forget(home) if home else [])
+        return kept.Kept(state.forget(backend) if backend else [])
     borrowed = guest.BORROWED if params["home"] and StateBackend.of(params["home"]).host else ()
     done = kept.keep(Path(params["directory"]), {name: value for name, value in params["values"].items() if name not in borrowed}, check_mode)
-    return replace(done, warnings=state.save(home, done.names)) if home else done
+    return replace(done, warnings=state.save(backend, done.names)) if backend else done
 
 
 def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.StoredResults:
     """Return stored results as data. ``include_vars`` would evaluate them as templates, although they may contain foreign text."""
     if not params["home"]:
         return kept.find(Path(params["directory"]))
-    home = StateBackend.of(params["home"])
-    fetched = state.fetch(home)
+    backend = StateBackend.of(params["home"])
+    fetched = state.fetch(backend)
     if fetched.asleep and params["wake"]:
-        raise Busy(f"{home.environment} is {printable(fetched.asleep)}, and this run does not wake it. Run this first: {params['wake']}", **NOT_YET)
+        raise Busy(f"{backend.environment} is {printable(fetched.asleep)}, and this run does not wake it. Run this first: {params['wake']}", **NOT_YET)
     if fetched.asleep:
-        progress(f"{home.environment} is {printable(fetched.asleep)}")
+        progress(f"{backend.environment} is {printable(fetched.asleep)}")
     found = kept.find(Path(params["directory"]))
     found = replace(found, warnings=(*fetched.warnings, *found.warnings), unknown=fetched.unknown, elsewhere=fetched.elsewhere, asleep=fetched.asleep)
-    return _as_guest(found, home) if home.host else replace(found, settings=guest.settings_of_host(found.results))
+    return _as_guest(found, backend) if backend.host else replace(found, settings=guest.settings_of_host(found.results))
 
 
-def _as_guest(found: kept.StoredResults, home: StateBackend) -> kept.StoredResults:
-    if borrowed := guest.borrowed(home.environment, kept.find(home.of_host().state_dir / "results").results):
+def _as_guest(found: kept.StoredResults, backend: StateBackend) -> kept.StoredResults:
+    if borrowed := guest.borrowed(backend.environment, kept.find(backend.of_host().state_dir / "results").results):
         return replace(found, results=found.results | borrowed)
-    absent = f"environment {home.environment} does not exist yet; to add it to the cluster of {home.host}, run: ./slipway {home.host} add-prod"
+    absent = f"environment {backend.environment} does not exist yet; to add it to the cluster of {backend.host}, run: ./slipway {backend.host} add-prod"
     return replace(found, results={}, unknown=found.unknown or absent)
 
 
