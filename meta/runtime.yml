@@ -67,6 +67,7 @@ action_groups:
     - release_needs_info
     - resource_server
     - rollout
+    - secret_mirror
     - secret_store
     - summary
     - tree_info

@@ -1,8 +1,9 @@
 ---
-- name: Ensure the logins in Vault
-  slipway.platform.vault_secrets:
+- name: Ensure the logins in the secret store
+  slipway.platform.secret_mirror:
     kubeconfig: "{{ slipway.kubeconfig }}"
-    vault: "{{ slipway.secret_store.vault }}"
+    provider: "{{ secrets_provider }}"
+    settings: "{{ slipway.secret_store.settings }}"
     default_path: "{{ slipway.secret_store.prefix }}"
     store_namespace: "{{ slipway.namespaces.store }}"
     set: ""

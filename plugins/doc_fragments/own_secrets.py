@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.stores import PROVIDERS
+
 
 class ModuleDocFragment:
     """The place for the values of own secrets; the argument spec is in module_utils/_data/secrets/manual/options.py."""
@@ -14,9 +16,9 @@ options:
     required: true
     suboptions:
       provider:
-        description: V(local) for the store in the cluster, V(aws) for AWS Secrets Manager, V(vault) for Vault or OpenBao.
+        description: Value of C(secrets_provider).
         type: str
-        choices: [local, aws, vault]
+        choices: [PROVIDERS]
         default: local
       waiting_dir:
         description: Private folder in which values wait until there is a cluster.
@@ -50,8 +52,13 @@ options:
         description: Tags of a secret in Secrets Manager.
         type: dict
         default: {}
+      settings:
+        description: Value of C(secrets_<provider>), for a store that the cluster mirrors.
+        type: dict
+        default: {}
+        version_added: 0.1.0
       vault:
-        description: Server and login, as in O(slipway.platform.vault_secrets#module:vault).
+        description: Used if O(store.settings) is empty.
         type: dict
         default: {}
         version_added: 0.1.0
@@ -60,4 +67,4 @@ options:
         type: dict
         default: {}
         version_added: 0.1.0
-"""
+""".replace("PROVIDERS", ", ".join(PROVIDERS))

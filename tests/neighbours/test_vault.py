@@ -9,7 +9,7 @@ import shutil
 from contextlib import contextmanager
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import from_object
 from support import vault
 from support.load import load
@@ -44,7 +44,7 @@ def local(world, tmp_path_factory):
     finally:
         world.succeed(*TAGS)
         for name in (OWN, GENERATED):  # runs never delete a secret from the store
-            world.client.delete(store.SECRET, "slipway-secrets", name)
+            world.client.delete(SECRET, "slipway-secrets", name)
 
 
 @pytest.fixture(scope="module")

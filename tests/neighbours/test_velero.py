@@ -13,7 +13,7 @@ from datetime import UTC, datetime, timedelta
 
 import boto3
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual.stores import InCluster
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.local import InCluster
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import LABEL
 from neighbours.world import HERE
 from support import backup_store, pki

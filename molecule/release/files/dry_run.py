@@ -20,7 +20,7 @@ init_plugin_loader()  # for the templates of roles
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect  # noqa: E402
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import pod_of  # noqa: E402
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, pod_of  # noqa: E402
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store  # noqa: E402
 from support import generated, inventories  # noqa: E402
 
@@ -60,7 +60,7 @@ def main(kubeconfig: str, first: str, last: str) -> int:
         different = {repr(each): (seed, each) for seed, found in accepted.items() for each in with_pods(found)}
         refused = list(filter(None, client.map(lambda item: refusal(client, *item), different.values())))
     finally:
-        client.delete(store.NAMESPACES, None, generated.NAMESPACE)
+        client.delete(NAMESPACE, None, generated.NAMESPACE)
     print(*refused, f"{len(accepted)} inventories with {len(different)} different objects, {len(refused)} refusals", sep="\n")
     return 1 if refused or not accepted else 0
 

@@ -26,10 +26,11 @@
         state: absent
         recovery_days: "{{ secrets_recovery_days }}"
 
-- name: Delete the secrets in Vault
-  slipway.platform.vault_secrets:
+- name: Delete the secrets on their server
+  slipway.platform.secret_mirror:
     kubeconfig: "{{ secrets_kubeconfig }}"
-    vault: "{{ secrets_vault }}"
+    provider: "{{ secrets_provider }}"
+    settings: "{{ secrets_settings }}"
     default_path: "{{ secrets_prefix }}"
     state: "{{ 'absent' if secrets_recovery_days | int == 0 else 'deleted' }}"
-  when: secrets_provider == 'vault'
+  when: __secrets_way == 'mirror'

@@ -1,4 +1,6 @@
 ---
+# The cluster mirrors every other store, and a single module serves them all.
+__secrets_way: "{{ secrets_provider if secrets_provider in ['local', 'aws'] else 'mirror' }}"
 # An item with an id asks for a secret of its own, and the modules decide which of these are one.
 __secrets_items: >-
   {%- set items = [] -%}
@@ -43,7 +45,7 @@ __secrets_result_of:
     names: "{{ __secrets_store.secrets | map(attribute='name') | list }}"
     delivered: "{{ __secrets_delivered }}"
     kept: "{{ __secrets_store.kept }}"
-  vault: *in_the_cluster
+  mirror: *in_the_cluster
   aws:
     provider: aws
     names: "{{ __secrets_versions | list }}"

@@ -8,18 +8,14 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, CRON_JOB, DEPLOYMENT, POD, STATEFUL_SET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import SECRET_TYPE
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Stored
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history, needs
 
-CLAIM = BUILT_IN["", "v1", "PersistentVolumeClaim"]
 # Whoever made a workload, its data is in use.
-_WORKLOADS = (
-    *(BUILT_IN["apps", "v1", kind] for kind in ("Deployment", "StatefulSet")),
-    BUILT_IN["batch", "v1", "CronJob"],
-    BUILT_IN["", "v1", "Pod"],
-)
+_WORKLOADS = (DEPLOYMENT, STATEFUL_SET, CRON_JOB, POD)
 
 
 @dataclass(frozen=True, order=True)
@@ -36,7 +32,7 @@ def unused(client: Client, namespace: str, servers: Sequence[str], store: Mappin
     running = needs.Needs(tuple(needs.live(client, namespace, _WORKLOADS)))
     used = {*(listed or ()), *running.secrets}
     found = [Data("database", name) for name, binding in store.items() if listed is not None and binding.type == SECRET_TYPE and name not in used]
-    claims = [_name(each) for each in needs.live(client, namespace, [CLAIM], "app.kubernetes.io/managed-by=slipway")]
+    claims = [_name(each) for each in needs.live(client, namespace, [CLAIM], OURS)]
     # A service may name a volume that it does not mount.
     if idle := set(claims) - running.claims:
         found += [Data("volume", name, namespace) for name in idle - set(_released_claims(client, namespace))]

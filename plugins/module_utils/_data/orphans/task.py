@@ -12,9 +12,8 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
-from ansible_collections.slipway.platform.plugins.module_utils._data.orphans.find import CLAIM, Data, unused
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, SECRET
+from ansible_collections.slipway.platform.plugins.module_utils._data.orphans.find import Data, unused
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection, plan
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
@@ -43,7 +42,7 @@ def unused_data(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     kubeconfig = Path(params["kubeconfig"])
     if check_mode and not kubeconfig.exists() and not params["delete"]:
         return Result([], [])
-    client = Client(connect(kubeconfig))
+    client = Client.open(kubeconfig)
     stored = store.read(client, namespace=params["store_namespace"]).store
     listed = None if params["bindings"] is None else {each["secret"] for each in params["bindings"]}
     found = unused(client, params["services_namespace"], params["server_namespaces"], stored, listed)
@@ -81,4 +80,4 @@ def _delete(client: Client, data: Data, stored: Mapping[str, Stored], params: di
     assert psql is not None
     psql(plan.drop(Binding.of(stored[data.name])).script())
     # Last, because it is the record by which a repeated run finds the rest.
-    client.delete(BUILT_IN["", "v1", "Secret"], params["store_namespace"], data.name)
+    client.delete(SECRET, params["store_namespace"], data.name)

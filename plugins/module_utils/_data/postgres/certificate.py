@@ -16,7 +16,7 @@ from pathlib import Path
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Pod, Psql
 
 FILE = "/etc/postgresql-tls/tls.crt"
@@ -102,7 +102,7 @@ def use(
 def _deliver(request: Request, client: Client, psql: Psql, late: Callable[[], bool], sleep: Callable[[float], None], progress: Callable[[str], object]) -> None:
     """Make the kubelet copy the wanted file into the pod, and wait for it."""
     pod = request.pod
-    client.merge(BUILT_IN["", "v1", "Pod"], pod.namespace, pod.name, {"metadata": {"annotations": {ANNOTATION: request.wanted[:16]}}})
+    client.merge(POD, pod.namespace, pod.name, {"metadata": {"annotations": {ANNOTATION: request.wanted[:16]}}})
     progress(Passing(f"{pod.name}: waiting for the kubelet to copy the new certificate"))
     while _read_state(psql).file != request.wanted:
         _fail_if(late(), f"{FILE} in pod {pod.namespace}/{pod.name} is not the wanted certificate; check the Secret that the pod mounts")

@@ -18,9 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod, in_pod
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAMESPACE
 
@@ -85,8 +84,8 @@ def reach(where: Way, dry_run: bool) -> tuple[Client | None, InPod | None]:
     """Return a client for the cluster and one for ``psql`` in the pod. In check mode, return None for those that do not exist yet."""
     if dry_run and not where.pod.kubeconfig.exists():
         return None, None
-    client = Client(connect(where.pod.kubeconfig))
-    exists = client.get(BUILT_IN["", "v1", "Pod"], where.pod.namespace, where.pod.name) is not None
+    client = Client.open(where.pod.kubeconfig)
+    exists = client.get(kinds.POD, where.pod.namespace, where.pod.name) is not None
     if exists and where.login is not None:
         return client, in_pod(where.pod, where.login())
     if not dry_run:

@@ -9,10 +9,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DAEMON_SET, DEPLOYMENT, POD, STATEFUL_SET, Kind
 
-POD = BUILT_IN["", "v1", "Pod"]
-WORKLOADS = tuple(BUILT_IN["apps", "v1", kind] for kind in ("Deployment", "StatefulSet", "DaemonSet"))
+WORKLOADS = (DEPLOYMENT, STATEFUL_SET, DAEMON_SET)
 SEEN = "slipway.platform/secret-seen"
 """Annotation of a pod. Any change to a pod makes its kubelet check the mounted Secrets at once instead of within a minute."""
 RESTARTED = "slipway.platform/secret-restart"

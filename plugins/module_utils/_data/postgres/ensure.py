@@ -72,12 +72,16 @@ def ensure(request: Request, client: Client | None, psql: Administrator | None, 
     steps = replace(steps, extensions=extensions.plan(extensions.look(psql, wishes, catalog.databases), wishes, request.policy.admin_extensions))
     if client and psql and not dry_run:
         store.write(client, secrets.changes)
-        new = [own for own, binding in used.items() if binding.database not in catalog.databases]
-        for namespace in sorted({own.namespace for own in new}):  # after the loss of a volume, the Jobs of the old databases are still there
-            migrations.forget(client, namespace, {own.service for own in new if own.namespace == namespace})
+        _forget_migrations(client, [own for own, binding in used.items() if binding.database not in catalog.databases])
         if steps.statements:
             psql(steps.script())
     return replace(_result(used, secrets, steps, catalog, dry_run), warnings=warnings)
+
+
+def _forget_migrations(client: Client, new: Sequence[Binding]) -> None:
+    """After the loss of a volume, the Jobs of the old databases are still there."""
+    for namespace in sorted({own.namespace for own in new}):
+        migrations.forget(client, namespace, {own.service for own in new if own.namespace == namespace})
 
 
 def _passwords(bindings: Sequence[Binding], credentials: Mapping[str, Credential]) -> dict[str, tuple[str, str]]:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import catalog as pg_catalog
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import consumers, model, plan, rotation
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.catalog import Catalog
@@ -117,7 +118,7 @@ class Rotator:
             known = sorted({Binding.of(stored).service for stored in state.store.values() if stored.type == model.SECRET_TYPE})
             raise InvalidInput(f"the store has no database binding of service {', '.join(unknown)}; it has bindings of: {', '.join(known) or 'none'}")
         catalog = pg_catalog.look(self.psql, dict(map(_password, found.values())))
-        every = [from_object(item) for item in self.client.find(store.SECRET, labels=NAME)] if found else []
+        every = [from_object(item) for item in self.client.find(SECRET, labels=NAME)] if found else []
         copies = [copy for copy in every if copy.store == self.request.store]
         return {name: self._look(stored, [copy for copy in copies if copy.labels[NAME] == name], catalog) for name, stored in found.items()}
 

@@ -10,7 +10,6 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import certificate, connection, ensure, rotate, versions
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Policy, Server
 
@@ -49,5 +48,5 @@ def postgres_version_info(params: dict[str, Any], check_mode: bool, progress: Pr
     if params["kubeconfig"] is None:
         return versions.for_client(params["version"])
     kubeconfig = Path(params["kubeconfig"])
-    existing = None if check_mode and not kubeconfig.exists() else versions.read(Client(connect(kubeconfig)), params["namespace"])
+    existing = None if check_mode and not kubeconfig.exists() else versions.read(Client.open(kubeconfig), params["namespace"])
     return versions.for_server(params["version"], params["upgrades"], existing)

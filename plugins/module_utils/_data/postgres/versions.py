@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads.pins import POSTGRES
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NAMESPACE, STATEFUL_SET
 
 ANNOTATION = "slipway.platform/postgres-version"
 HISTORY = "slipway.platform/backup-history"
@@ -48,11 +48,11 @@ class Result:
 
 def read(client: Client, namespace: str) -> Existing | None:
     """Return the server in a namespace, or None if it has no data."""
-    holder = client.get(BUILT_IN["apps", "v1", "StatefulSet"], namespace, "postgres")
+    holder = client.get(STATEFUL_SET, namespace, "postgres")
     image = holder["spec"]["template"]["spec"]["containers"][0]["image"] if holder else ""
     saved = holder is not None and HISTORY in holder["spec"]["template"].get("metadata", {}).get("annotations", {})
-    if holder is None and client.get(BUILT_IN["", "v1", "PersistentVolumeClaim"], namespace, "data-postgres-0"):
-        holder = client.get(BUILT_IN["", "v1", "Namespace"], None, namespace)
+    if holder is None and client.get(CLAIM, namespace, "data-postgres-0"):
+        holder = client.get(NAMESPACE, None, namespace)
     if holder is None:
         return None
     recorded = holder["metadata"].get("annotations", {}).get(ANNOTATION, str(UNRECORDED))

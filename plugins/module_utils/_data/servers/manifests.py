@@ -6,18 +6,20 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import INSTANCE, MANAGED, NAME, NAMESPACE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.model import Instance, Servers
 
-Manifest = dict[str, Any]
 PULL_SECRET = "registry-pull"
 _LONGEST = 52
 """Of the name of a StatefulSet: its controller adds a hash to it and uses the result as a label."""
 _CLOSED = {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}}
 
 
-def manifests(servers: Servers, versions: Mapping[Instance, str], used: Mapping[Instance, Instance]) -> list[Manifest]:
+def manifests(servers: Servers, versions: Mapping[Instance, str], used: Mapping[Instance, Instance]) -> list[Object]:
     """Return all objects. ``versions``: the instances, each with the version of its users. A new version replaces the pod.
 
     ``used``: the resources of services, each with its instance.
@@ -28,49 +30,49 @@ def manifests(servers: Servers, versions: Mapping[Instance, str], used: Mapping[
     return found
 
 
-def _common(servers: Servers) -> Iterator[Manifest]:
+def _common(servers: Servers) -> Iterator[Object]:
     levels = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "audit", "warn")}
     yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": servers.namespace, "labels": levels}}
-    yield _object(servers, "v1", "ServiceAccount", servers.type, automountServiceAccountToken=False)
-    yield _object(servers, "v1", "ConfigMap", servers.type, data=dict(servers.configuration))
-    yield _object(servers, "networking.k8s.io/v1", "NetworkPolicy", "default-deny", spec={"podSelector": {}, "policyTypes": ["Ingress", "Egress"]})
+    yield kinds.BY_NAME["ServiceAccount"].manifest(servers.type, servers.namespace, automountServiceAccountToken=False)
+    yield kinds.CONFIG_MAP.manifest(servers.type, servers.namespace, data=dict(servers.configuration))
+    yield kinds.NETWORK_POLICY.manifest("default-deny", servers.namespace, spec={"podSelector": {}, "policyTypes": ["Ingress", "Egress"]})
     if servers.metrics_port is None:
         return
     # All pods, for reading their metrics. Names of instances have a hyphen.
     port = {"name": "metrics", "port": servers.metrics_port, "targetPort": "metrics"}
-    yield _object(servers, "v1", "Service", "metrics", servers.labels, spec={"clusterIP": "None", "selector": servers.labels, "ports": [port]})
-    readers = {"matchExpressions": [{"key": "kubernetes.io/metadata.name", "operator": "In", "values": list(servers.scrape_namespaces)}]}
+    yield kinds.SERVICE.manifest("metrics", servers.namespace, servers.labels, spec={"clusterIP": "None", "selector": servers.labels, "ports": [port]})
+    readers = {"matchExpressions": [{"key": NAMESPACE_NAME, "operator": "In", "values": list(servers.scrape_namespaces)}]}
     yield _policy(servers, "metrics", servers.labels, "metrics", {"namespaceSelector": readers})
 
 
-def _of_instance(servers: Servers, instance: Instance, version: str, users: Sequence[Instance]) -> Iterator[Manifest]:
-    labels = servers.labels | {"app.kubernetes.io/instance": instance.name}
+def _of_instance(servers: Servers, instance: Instance, version: str, users: Sequence[Instance]) -> Iterator[Object]:
+    labels = servers.labels | {INSTANCE: instance.name}
     port = {"name": servers.type, "port": servers.port, "targetPort": servers.type}
-    yield _object(servers, "v1", "Service", instance.name, labels, spec={"selector": labels, "ports": [port]})
+    yield kinds.SERVICE.manifest(instance.name, servers.namespace, labels, spec={"selector": labels, "ports": [port]})
     services = sorted({(each.namespace, each.service) for each in users})
     yield _policy(servers, instance.name, labels, servers.type, *(peer for service in services for peer in _pods(*service)))
     template = {"metadata": {"labels": labels, "annotations": _annotations(servers, instance, version)}, "spec": _pod(servers, instance)}
     common = {"replicas": 1, "revisionHistoryLimit": 3, "selector": {"matchLabels": labels}, "template": template}
     if servers.storage is None:
         # A Deployment replaces a lost pod at once, since there is no data to wait for. Recreate prevents two separate servers at the same time.
-        yield _object(servers, "apps/v1", "Deployment", instance.name, labels, spec=common | {"strategy": {"type": "Recreate"}})
+        yield kinds.DEPLOYMENT.manifest(instance.name, servers.namespace, labels, spec=common | {"strategy": {"type": "Recreate"}})
     else:
         named = {"storageClassName": servers.storage.storage_class} if servers.storage.storage_class else {}
         claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": servers.storage.size}}, **named}
         # Not a template of the StatefulSet, which could never change: a claim may grow. It stays if the server goes.
-        yield _object(servers, "v1", "PersistentVolumeClaim", instance.name, labels, spec=claim)
+        yield kinds.CLAIM.manifest(instance.name, servers.namespace, labels, spec=claim)
         # A StatefulSet never runs two pods on the same data. With OrderedReady, a pod that never became ready would block the update that repairs it.
         stateful = {"serviceName": instance.name, "podManagementPolicy": "Parallel"}
-        yield _object(servers, "apps/v1", "StatefulSet", _short(instance.name), labels, spec=common | stateful)
+        yield kinds.STATEFUL_SET.manifest(_short(instance.name), servers.namespace, labels, spec=common | stateful)
 
 
-def _pods(namespace: str, service: str) -> list[Manifest]:
+def _pods(namespace: str, service: str) -> list[Object]:
     """Return the pods of a service, for a NetworkPolicy. Flagger gives its own another name."""
-    ways = ({"app.kubernetes.io/name": service}, {"app.kubernetes.io/managed-by": "slipway", "app.kubernetes.io/instance": service})
-    return [{"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace}}, "podSelector": {"matchLabels": labels}} for labels in ways]
+    ways = ({NAME: service}, {MANAGED: "slipway", INSTANCE: service})
+    return [{"namespaceSelector": {"matchLabels": {NAMESPACE_NAME: namespace}}, "podSelector": {"matchLabels": labels}} for labels in ways]
 
 
-def _pod(servers: Servers, instance: Instance) -> Manifest:
+def _pod(servers: Servers, instance: Instance) -> Object:
     own = {"runAsNonRoot": True, "runAsUser": servers.user, "runAsGroup": servers.user, "fsGroup": servers.user, "seccompProfile": {"type": "RuntimeDefault"}}
     volumes = [
         {"name": "configuration", "configMap": {"name": servers.type}},
@@ -81,8 +83,7 @@ def _pod(servers: Servers, instance: Instance) -> Manifest:
     return {
         **servers.pod,
         "serviceAccountName": servers.type,
-        "automountServiceAccountToken": False,
-        "enableServiceLinks": False,
+        **ISOLATED,
         **({"imagePullSecrets": [{"name": PULL_SECRET}]} if servers.pull_secret else {}),
         "securityContext": own | ({"fsGroupChangePolicy": "OnRootMismatch"} if servers.storage else {}),
         "containers": [{**container, "securityContext": _CLOSED | container.get("securityContext", {})} for container in servers.pod["containers"]],
@@ -98,15 +99,10 @@ def _annotations(servers: Servers, instance: Instance, version: str) -> dict[str
     }
 
 
-def _policy(servers: Servers, name: str, labels: Mapping[str, str], port: str, *users: Manifest) -> Manifest:
+def _policy(servers: Servers, name: str, labels: Mapping[str, str], port: str, *users: Object) -> Object:
     rule = {"ports": [{"port": port, "protocol": "TCP"}], "from": list(users)}
     spec = {"podSelector": {"matchLabels": dict(labels)}, "policyTypes": ["Ingress"], "ingress": [rule]}
-    return _object(servers, "networking.k8s.io/v1", "NetworkPolicy", name, spec=spec)
-
-
-def _object(servers: Servers, version: str, kind: str, name: str, labels: Mapping[str, str] | None = None, **content: Any) -> Manifest:
-    metadata = {"name": name, "namespace": servers.namespace, **({"labels": dict(labels)} if labels else {})}
-    return {"apiVersion": version, "kind": kind, "metadata": metadata, **content}
+    return kinds.NETWORK_POLICY.manifest(name, servers.namespace, spec=spec)
 
 
 def _short(name: str) -> str:

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Self
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import Generator
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec, Stored
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import Resource
@@ -87,7 +88,7 @@ class Servers:
 
     @property
     def labels(self) -> dict[str, str]:
-        return {"app.kubernetes.io/name": self.type, "app.kubernetes.io/component": self.component}
+        return {NAME: self.type, COMPONENT: self.component}
 
     @property
     def secret_type(self) -> str:

@@ -13,8 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
@@ -49,7 +48,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
     params = plain(params, "options")
     servers = describe(params)
     kubeconfig = Path(params["kubeconfig"])
-    client = None if check_mode and not kubeconfig.exists() else Client(connect(kubeconfig))
+    client = None if check_mode and not kubeconfig.exists() else Client.open(kubeconfig)
     store = params["store_namespace"]
     known = read(client, namespace=store).store if client else {}
     wanted = [Instance(**each) for each in params["instances"]]
@@ -94,7 +93,7 @@ def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mappi
 def _kept(client: Client, servers: Servers, known: Mapping[str, Stored], used: Mapping[Instance, Instance]) -> Iterator[tuple[Instance, Instance]]:
     """Yield the services that a server admits and that are no longer listed for it, if a release of theirs needs its binding. Each with that server."""
     listed = {instance.name: instance for instance in used.values()}
-    policies = {each["metadata"]["name"]: each for each in client.find(BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"], servers.namespace)}
+    policies = {each["metadata"]["name"]: each for each in client.find(NETWORK_POLICY, servers.namespace)}
     running = [name for name, binding in known.items() if binding.type == servers.secret_type and name in policies]
     admitted = {(name, *user) for name in running for user in needs.admitted(policies[name])}
     leaving = sorted(admitted - {(instance.name, each.namespace, each.service) for each, instance in used.items()})

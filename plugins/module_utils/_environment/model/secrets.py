@@ -28,7 +28,7 @@ def view(environment: Environment) -> dict[str, Any]:
         return store
     last = environment.results.of("secrets")
     return store | {
-        "vault": settings.secrets_vault,
+        "settings": settings.secrets_vault,
         # Projects have accounts of their own on AWS, but share a Vault.
         "prefix": "/".join(filter(None, ("slipway", settings.slipway_project, environment.name))),
         "former": aws | {"names": list(last.get("names") or ())} if last.get("provider") == "aws" else {},

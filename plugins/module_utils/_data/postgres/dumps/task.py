@@ -16,7 +16,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection, model
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, source
@@ -79,7 +78,7 @@ def postgres_load(params: dict[str, Any], check_mode: bool, progress: Progress) 
 
 def _forget_migrations(params: dict[str, Any], database: str) -> list[str]:
     """Several services may share the database."""
-    client = Client(connect(Path(params["kubeconfig"])))
+    client = Client.open(params["kubeconfig"])
     users = [each for each in params["bindings"] if each["database"] == database and each.get("namespace")]
     return [name for each in users for name in migrations.forget(client, each["namespace"], [each["service"]])]
 

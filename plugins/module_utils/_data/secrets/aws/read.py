@@ -49,11 +49,16 @@ def read(aws: Aws, request: Request) -> dict[str, LiveSecret]:
     return found
 
 
+def names(aws: Aws, prefix: str) -> set[str]:
+    """Return the rest of the names that begin with ``prefix``."""
+    listed = aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [prefix]}])
+    return {each["Name"].removeprefix(prefix) for each in listed if each["Name"].startswith(prefix)}
+
+
 def below(aws: Aws, prefix: str, known: Sequence[str]) -> dict[str, LiveSecret]:
     """Return the secrets with a value whose names begin with ``prefix``, by the rest. The ``known`` ones count even if the list lacks them."""
-    listed = aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [prefix]}])
-    names = sorted({*(each["Name"] for each in listed if each["Name"].startswith(prefix)), *(prefix + name for name in known)})
-    found = read(aws, Request(tuple(Secret(name, text="") for name in names)))
+    wanted = sorted({*names(aws, prefix), *known})
+    found = read(aws, Request(tuple(Secret(prefix + name, text="") for name in wanted)))
     return {name.removeprefix(prefix): each for name, each in found.items() if each.text}
 
 

@@ -7,14 +7,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAMESPACE
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.stores import PROVIDERS
 
 _STORE: dict[str, Any] = {
-    "provider": {"type": "str", "choices": ["local", "aws", "vault"], "default": "local"},
+    "provider": {"type": "str", "choices": list(PROVIDERS), "default": "local"},
     "waiting_dir": {"type": "path", "required": True},
     "namespace": {"type": "str", "default": NAMESPACE},
     **{name: {"type": "str", "default": ""} for name in ("kubeconfig", "prefix", "region", "profile")},
     "kms_key": {"type": "str", "default": "", "no_log": False},
-    **{name: {"type": "dict", "default": {}} for name in ("tags", "vault", "former")},
+    **{name: {"type": "dict", "default": {}} for name in ("tags", "settings", "vault", "former")},
 }
 STORE: dict[str, Any] = {"store": {"type": "dict", "required": True, "options": _STORE}}
 OWN_SECRET_INFO: dict[str, Any] = {

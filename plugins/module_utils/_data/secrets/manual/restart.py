@@ -13,29 +13,26 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, SECRET, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAME, from_object
-
-_DEPLOYMENT = BUILT_IN["apps", "v1", "Deployment"]
-_OURS = "app.kubernetes.io/managed-by=slipway"
 
 
 def restart(client: Client, namespace: str, names: Collection[str], check_mode: bool, progress: Progress) -> tuple[list[str], list[str]]:
     """Return the Deployments that use these secrets of the store, and those among them that had to restart. Raise ``NotReady`` if new pods fail."""
-    found = [each for name in names for each in client.find(store.SECRET, namespace, labels=f"{NAME}={name}")]
+    found = [each for name in names for each in client.find(SECRET, namespace, labels=f"{NAME}={name}")]
     copies = {copy.name: copy.version for copy in map(from_object, found)}
-    serving = primaries.serving(client.find(_DEPLOYMENT, namespace, labels=_OURS), primaries.lookup(client, namespace))
+    serving = primaries.serving(client.find(DEPLOYMENT, namespace, labels=OURS), primaries.lookup(client, namespace))
     users = {each["metadata"]["name"]: each for each in serving if _versions(each).keys() & copies.keys()}
     late = sorted(user for user, each in users.items() if _renewed(each, copies) != _versions(each))
     if check_mode:
         return sorted(users), late
     for user in late:
         text = ",".join(f"{secret}={version}" for secret, version in _renewed(users[user], copies).items())
-        users[user] = client.merge(_DEPLOYMENT, namespace, user, {"spec": {"template": {"metadata": {"annotations": {SECRET_VERSIONS: text}}}}})
+        users[user] = client.merge(DEPLOYMENT, namespace, user, {"spec": {"template": {"metadata": {"annotations": {SECRET_VERSIONS: text}}}}})
     try:
-        wait.until_ready(client, [wait.Target(Key("apps", "Deployment", namespace, user), _DEPLOYMENT, each) for user, each in users.items()], _OURS, progress)
+        wait.until_ready(client, [wait.Target(Key("apps", "Deployment", namespace, user), DEPLOYMENT, each) for user, each in users.items()], OURS, progress)
     except NotReady as error:
         advice = "the value is stored, but new pods do not become ready; if the value is wrong, set it again now, because every new pod gets it"
         raise NotReady(f"{advice}\n{error.message}", **error.facts) from None

@@ -13,9 +13,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError, Unreachable, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import object_name
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import items, restart, stores, value
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import items, restart, value
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual.items import Item
 
 
@@ -80,7 +80,7 @@ def _chosen(params: dict[str, Any], progress: Progress) -> Item:
     left = items.left_over(named, _states(params, progress, ()))
     chosen = items.choose_to_unset(named, left, params["services"], params["service"], params["alias"])
     if chosen and (kubeconfig := params["store"]["kubeconfig"]):
-        users, _ = restart.restart(Client(connect(Path(kubeconfig))), params["namespace"], [chosen["name"]], True, progress)
+        users, _ = restart.restart(Client.open(kubeconfig), params["namespace"], [chosen["name"]], True, progress)
         if users:  # they would keep the value, and the next release would stop
             raise Conflict(
                 f"the pods of {', '.join(users)} use {items.title(chosen)}, so nothing was removed\n"
@@ -99,7 +99,7 @@ def _states(params: dict[str, Any], progress: Progress, named: Collection[str]) 
 
 
 def _listing(params: dict[str, Any], progress: Progress) -> list[str]:
-    if params["unknown"] and params["store"]["provider"] == "local":
+    if params["unknown"] and stores.provider(params["store"]["provider"]).in_cluster:
         raise Unreachable(f"it is unknown which secrets have a value: {printable(params['unknown'])}")
     named = [*params["secrets"], *params["planned"]]
     states = _states(params, progress, {item["name"] for item in named if item.get("own")})
@@ -156,6 +156,6 @@ def _imported(params: dict[str, Any], file: Path) -> tuple[list[tuple[Item, str]
 
 
 def own_secret_restart(params: dict[str, Any], check_mode: bool, progress: Progress) -> Restarted:
-    client = Client(connect(Path(params["kubeconfig"])))
+    client = Client.open(params["kubeconfig"])
     client.until = client.clock() + params["timeout"]
     return Restarted(*restart.restart(client, params["namespace"], [params["name"], *params["others"]], check_mode, progress))

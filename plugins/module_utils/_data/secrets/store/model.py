@@ -11,12 +11,13 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import MANAGED
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import content
 
 FORMAT = stored.Format("secret store")
 NAMESPACE = "slipway-secrets"
 """Default namespace of the store. Environments that share a cluster have one each."""
-MANAGED_BY = {"app.kubernetes.io/managed-by": "slipway"}
+MANAGED_BY = {MANAGED: "slipway"}
 STORE = "slipway.platform/secret-store"
 SET = "slipway.platform/secret-set"
 FROM = "slipway.platform/secret-store-namespace"

@@ -13,8 +13,9 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import content
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import (
     BINDING,
@@ -33,8 +34,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
 )
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 
-SECRET = BUILT_IN["", "v1", "Secret"]
-NAMESPACES = BUILT_IN["", "v1", "Namespace"]
 RESTRICTED = {f"pod-security.kubernetes.io/{mode}": "restricted" for mode in ("enforce", "warn", "audit")}
 
 
@@ -220,11 +219,11 @@ def _put(client: Client, before: Stored | None, after: Stored | None) -> None:
 
 def ensure_namespace(client: Client, name: str, labels: Mapping[str, str]) -> None:
     """Create a namespace with these labels if it does not exist. The labels of a store's namespace forbid privileged pods."""
-    if client.get(NAMESPACES, None, name):
+    if client.get(kinds.NAMESPACE, None, name):
         return
     manifest: Object = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name, "labels": dict(labels)}}
     try:
-        client.create(NAMESPACES, manifest)
+        client.create(kinds.NAMESPACE, manifest)
     except (Conflict, NotFound):  # somebody else has just created it
-        if not client.get(NAMESPACES, None, name):
+        if not client.get(kinds.NAMESPACE, None, name):
             raise

@@ -9,7 +9,6 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import Request, Result, delivery, ensure, wanted
 
 
@@ -20,6 +19,6 @@ def secret_store(params: dict[str, Any], check_mode: bool, progress: Progress) -
 def asked(params: dict[str, Any], check_mode: bool) -> tuple[Request, Client | None]:
     """Convert the options. In check mode, the cluster may not exist yet."""
     kubeconfig = Path(params["kubeconfig"])
-    client = None if check_mode and not kubeconfig.exists() else Client(connect(kubeconfig))
+    client = None if check_mode and not kubeconfig.exists() else Client.open(kubeconfig)
     secrets, deliveries = tuple(map(wanted, params["secrets"])), tuple(map(delivery, params["deliveries"]))
     return Request(secrets, deliveries, params["set"], params["store_namespace"]), client

@@ -10,6 +10,7 @@ from ssl import SSLCertVerificationError
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh as istio
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc.provider import PREFIX
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, proven, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import saved
@@ -58,8 +59,8 @@ def _delivered(records: Records, service: Service, text: str) -> tuple[Fact, boo
 
 
 def secrets(records: Records) -> Iterator[Fact]:
-    stores = {"aws": "AWS Secrets Manager", "vault": "Vault", "local": f"the store in namespace {records.site['store_namespace']}"}
-    store = stores.get(records.result("secrets").get("provider", ""))
+    provider = stores.provider(records.result("secrets").get("provider", ""))
+    store = provider.title.format(namespace=records.site["store_namespace"])
 
     def of(service: Service) -> Iterator[Fact]:
         read, has_any = _delivered(records, service, f"its Secrets come from {store}")

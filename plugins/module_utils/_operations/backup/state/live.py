@@ -4,23 +4,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import object_name
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import ensure, options, read
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import store as in_aws
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import SET, Stored, from_object, to_object
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import ensure as vault
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import former
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies as ledgers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, confirmation, history, sleep_record
@@ -50,11 +44,11 @@ def read_state(place: ClusterAccess, cluster: Store, key_files: Mapping[str, str
     )
     result = state.results.get("secrets", {})
     by_operator = sorted({(each["namespace"], each["secret"]) for each in result.get("delivered") or ()} - stored.copies.keys())
-    copies = [*stored.copies.values(), *(from_object(found) for key in by_operator if (found := client.get(secrets.SECRET, *key)))]
+    copies = [*stored.copies.values(), *(from_object(found) for key in by_operator if (found := client.get(SECRET, *key)))]
     return replace(
         state,
         copies=[_plain(each) for each in sorted(copies, key=lambda each: (each.namespace, each.name))],
-        managed=_managed(place, result.get("names") or ()) if place.given.secrets["provider"] == "aws" else {},
+        managed=stores.of(place.given.secrets, place.progress).export(result.get("names") or ()),
     )
 
 
@@ -65,11 +59,6 @@ def _plain(secret: Stored) -> Object:
         for marks in (secret.labels, secret.annotations)
     ]
     return to_object(replace(secret, labels=own[0], annotations=own[1], resource_version=""))
-
-
-def _managed(place: ClusterAccess, known: Sequence[str]) -> dict[str, dict[str, Any]]:
-    found = read.below(place.aws, f"{place.given.secrets['prefix']}/", known)
-    return {name: {"text": each.text, "tags": {key: each.tags[key] for key in each.tags.keys() & {ID}}} for name, each in found.items()}
 
 
 def put_files(place: ClusterAccess, state: State, key_files: Mapping[str, str], ledger: Path, over: bool) -> Iterator[str]:
@@ -104,12 +93,12 @@ def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) ->
         secrets.Change(here.store.get(each.name), replace(each, namespace=here.namespace)) for each in map(from_object, state.secrets) if each.name != spared
     ]
     changes += [secrets.Change(here.copies.get((each.namespace, each.name)), each) for each in map(from_object, state.copies) if SET in each.labels]
-    in_vault = place.given.secrets["provider"] == former.VAULT
-    if in_vault:
-        yield from _put_in_vault(place, state, spared, over)
+    mirrored = stores.provider(place.given.secrets["provider"]).mirrored
+    if mirrored:  # the cluster only gets values that their store has
+        yield from stores.of(place.given.secrets, place.progress).put_back(_saved(place, state, spared), over)
     secrets.write(client, [each for each in changes if each.action == "created" or (over and each.action == "updated")])
-    if state.managed and not in_vault:
-        _put_managed(place, {name: each for name, each in state.managed.items() if name != spared}, over)
+    if state.managed and not mirrored:  # also if the provider has become local since
+        yield from in_aws.open_store(place.given.secrets, place.progress).put_back(_saved(place, state, spared), over)
     if over:
         kept.put(place.backend.state_dir, state.group(kept.GROUP))
     yield from _put_documents(cluster, state, over)
@@ -118,25 +107,13 @@ def put_state(place: ClusterAccess, cluster: Store, state: State, over: bool) ->
         history.put(client, namespace, namespace, state.revisions)
 
 
-def _put_in_vault(place: ClusterAccess, state: State, spared: str, over: bool) -> Iterator[str]:
-    """The state has the mirrors of Vault's secrets. It may also be older than the move to Vault."""
-    stored = former.in_cluster({each.name: each for each in map(from_object, state.secrets)})
-    asked, prefix = state.results.get("secrets", {}).get("names") or (), f"slipway/{place.backend.environment}/"
-    saved = {name: each for name, each in stored.items() if not each.discard or each.moves_unasked or name in asked}
-    saved |= {name: former.of_aws(name, each["text"], each["tags"], prefix) for name, each in state.managed.items() if not object_name(name)}
-    return vault.put_back(stores.folder(place.given.secrets), {name: each for name, each in saved.items() if name != spared}, over)
-
-
-def _put_managed(place: ClusterAccess, managed: Mapping[str, Mapping[str, Any]], over: bool) -> None:
-    given = place.given.secrets
-    wanted = [
-        options.Secret(f"{given['prefix']}/{name}", text=each["text"], tags=tags.texts({**given["tags"], **each["tags"]})) for name, each in managed.items()
-    ]
-    there = {} if over else read.read(place.aws, options.Request(tuple(options.Secret(each.name) for each in wanted)))
-    request = options.Request(tuple(each for each in wanted if each.name not in there or there[each.name].deleted_on), purge_tags=False)
-    ensure.ensure(place.aws, request, False)
-    if over:  # a secret that was being deleted has its last value again, and only now can be compared
-        ensure.ensure(place.aws, request, False)
+def _saved(place: ClusterAccess, state: State, spared: str) -> stores.Saved:
+    return stores.Saved(
+        in_cluster=[each for each in state.secrets if each["metadata"]["name"] != spared],
+        exported={name: each for name, each in state.managed.items() if name != spared},
+        prefix=f"slipway/{place.backend.environment}/",
+        asked=state.results.get("secrets", {}).get("names") or (),
+    )
 
 
 def _put_documents(cluster: Store, state: State, over: bool) -> Iterator[str]:

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, DEPLOYMENT, POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, DEPLOYMENT, NAMESPACE, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING
@@ -37,7 +37,7 @@ def is_empty(place: ClusterAccess, notes: Notes) -> bool:
 def holders(place: ClusterAccess, client: Client) -> dict[str, str]:
     """Return the identity of the claim, namespace or server that holds each piece of data now; "" if there is none."""
     namespaces = {SECRETS: place.option["store_namespace"], RELEASES: place.backend.services_namespace}
-    found = {name: _identity(client.get(secrets.NAMESPACES, None, namespace)) for name, namespace in namespaces.items()}
+    found = {name: _identity(client.get(NAMESPACE, None, namespace)) for name, namespace in namespaces.items()}
     servers: dict[tuple[str, str, str], str] = {}
     for part in place.parts:
         key = (part.kind, part.namespace, part.claim)

@@ -15,9 +15,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.ensure import ensure as ensure_secrets
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import Request, Secret
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import FOLDER, NAME, Bucket, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, bucket, folder, identity, keys, object_storage, store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Label, Memory, Store
@@ -163,12 +161,9 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
 def leave(given: Given, check_mode: bool, progress: Progress) -> bool:
     """Remove the identities and passwords that an environment has in AWS. Return whether there were any. The store stays, and people's keys open it."""
     changed = bool(given.eks) and identity.remove(given, check_mode, progress)
-    kept = stores.of(given.secrets, progress) if given.secrets["provider"] == "aws" else None
-    if isinstance(kept, stores.InAws):
-        begin = f"{kept.prefix}/{store.secret_name('')}"
-        listed = kept.aws.listed("secretsmanager", "list_secrets", "SecretList", Filters=[{"Key": "name", "Values": [begin]}])
-        ours = tuple(Secret(each["Name"]) for each in listed if re.fullmatch(re.escape(begin) + "[0-9a-f]{16}", each["Name"]))
-        changed |= bool(ours) and ensure_secrets(kept.aws, Request(ours, present=False), check_mode).changed
+    if stores.provider(given.secrets["provider"]).operator:  # opening another store may need the cluster, which is gone
+        passwords = re.compile(store.secret_name("[0-9a-f]{16}"))
+        changed |= stores.of(given.secrets, progress).retire(passwords, check_mode)
     return changed
 
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, MIB, read_file, size_text
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import errors
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Folder, Given
 
 FULL = re.compile(r"no space left|disk quota|Quota\w*Exceeded|quota exceeded|StorageFull|Insufficient ?Storage|minimum free drive", re.IGNORECASE)

@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import keys, object_storage
 

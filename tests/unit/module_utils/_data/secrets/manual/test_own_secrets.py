@@ -21,7 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.part
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import ensure as in_aws
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import options as aws_options
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores, task, value
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.store import InAws
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import task, value
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import FromFile
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
@@ -123,7 +124,7 @@ def test_a_new_value_replaces_a_waiting_one_and_restarts_its_users_once(tmp_path
 
 def test_secrets_manager_needs_no_cluster(monkeypatch: pytest.MonkeyPatch) -> None:
     def work(aws: Aws, request: Any, check: bool) -> Any:
-        there = stores.InAws(aws, "slipway/prod", "", {"team": "a"})
+        there = InAws(aws, "slipway/prod", "", {"team": "a"})
         assert there.having([NAME]) == set()
         assert [there.put(NAME, text, False) for text in ("old", PLANTED, PLANTED)] == [True, True, False]
         assert there.having([NAME, "other"]) == {NAME}

@@ -14,11 +14,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.vault import settings
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.manual import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.mirror import ensure, former
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import Request, delivery, wanted
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAME, Stored, to_object
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import ensure, former, kv
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.vault import Engine
 from support import aws, kube_api, vault
 from support.actions import run
 from support.playbooks import HERE, ansible_playbook
@@ -57,7 +58,7 @@ def test_runs_at_the_same_time_all_deliver_the_first_value(shop: Shop) -> None:
             (shop.folder / str(number)).mkdir()
             own = Shop(shop.server, api, shop.folder / str(number), shop.path)
             request = Request(tuple(wanted({"name": name}) for name in names), copies, "services")
-            ensure.ensure(request, kv.Folder(settings.read(own.settings)), own.client, lambda _state: {}, False)
+            ensure.ensure(request, Engine(settings.read(own.settings)), own.client, lambda _state: {}, False)
             return own.delivered
 
     with ThreadPoolExecutor(4) as pool:
@@ -66,7 +67,7 @@ def test_runs_at_the_same_time_all_deliver_the_first_value(shop: Shop) -> None:
 
 
 def test_a_run_that_comes_second_takes_the_value_of_the_first(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(kv.Folder, "note", lambda *_: shop.write("session", value="of the other run"))  # between reading and writing
+    monkeypatch.setattr(Engine, "note", lambda *_: shop.write("session", value="of the other run"))  # between reading and writing
     shop.runs()
     assert shop.delivered == shop.in_vault == {"session": {"value": "of the other run"}}
 
@@ -187,12 +188,13 @@ def test_an_own_secret_is_found_before_the_move_and_set_over_a_deleted_version(s
 
 def test_a_backup_returns_to_vault_and_the_newer_value_stays_a_version(shop: Shop) -> None:
     shop.runs([*SESSION, {"name": "lost"}])
-    values, saved = shop.delivered, former.in_cluster(store.read(shop.client).store)
+    folder = Engine(settings.read(shop.settings))
+    values, saved = shop.delivered, former.in_cluster(store.read(shop.client).store, folder)
     shop.write("session", value="newer")
     shop.server.send("DELETE", f"secret/metadata/{shop.path}/lost")
-    assert list(ensure.put_back(stores.folder(shop.store), saved, over=False)) == []
+    assert list(ensure.put_back(folder, saved, over=False)) == []
     assert shop.in_vault == values | {"session": {"value": "newer"}}
-    (warning,) = ensure.put_back(stores.folder(shop.store), saved, over=True)
+    (warning,) = ensure.put_back(folder, saved, over=True)
     assert (shop.in_vault, "vault kv rollback -version=2" in warning) == (values, True)
 
 

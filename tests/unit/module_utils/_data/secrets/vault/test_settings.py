@@ -81,7 +81,7 @@ def test_the_last_result_tells_that_secrets_have_yet_to_leave_aws() -> None:
 def test_nobody_imports_hvac_without_a_request() -> None:
     names = ", ".join(
         f"ansible_collections.slipway.platform.plugins.module_utils.{name}"
-        for name in ("_data.secrets.vault.task", "_data.secrets.manual.task", "_images.signing.task", "_environment.model.view")
+        for name in ("_data.secrets.vault", "_data.secrets.mirror.task", "_data.secrets.manual.task", "_images.signing.task", "_environment.model.view")
     )
     code = f"import sys; sys.path[:0] = {sys.path!r}; import {names}; sys.exit('hvac' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", code], check=False).returncode == 0

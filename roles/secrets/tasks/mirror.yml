@@ -1,8 +1,9 @@
 ---
-- name: Ensure the secrets in Vault and their copies for the services
-  slipway.platform.vault_secrets:
+- name: Ensure the secrets on their server and their copies for the services
+  slipway.platform.secret_mirror:
     kubeconfig: "{{ secrets_kubeconfig }}"
-    vault: "{{ secrets_vault }}"
+    provider: "{{ secrets_provider }}"
+    settings: "{{ secrets_settings }}"
     default_path: "{{ secrets_prefix }}"
     former: "{{ secrets_former }}"
     set: services

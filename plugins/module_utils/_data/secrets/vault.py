@@ -1,65 +1,45 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The folder of an environment in a KV engine of version 2. Every write names the version that it has read (check-and-set).
+"""The provider ``vault``: a folder in a KV engine of version 2. Every write names the version that it has read.
 
 Source: https://developer.hashicorp.com/vault/api-docs/secret/kv/kv-v2
 """
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
-from functools import cached_property
+from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import object_name
 from ansible_collections.slipway.platform.plugins.module_utils._clients.vault.client import Vault
 from ansible_collections.slipway.platform.plugins.module_utils._clients.vault.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.mirror.folder import INDEX, Action, Folder, Secret
 
-INDEX = "_index"
-"""The secrets that Slipway has written, each with its resource's id or "". So no run needs to list the folder, and a purge takes nothing of others."""
-_TRIES = 8
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
-Entries = Mapping[str, str]
 
-
-@dataclass(frozen=True)
-class Secret:
-    """The newest version of a secret; 0 if it never had one. ``gone``: "deleted" or "destroyed" if that version can't be read."""
-
-    version: int = 0
-    data: Mapping[str, Any] = field(default_factory=dict, repr=False)
-    gone: str = ""
-
-    @cached_property
-    def entries(self) -> dict[str, str]:
-        """Vault's web page also stores numbers and objects."""
-        return {key: value if isinstance(value, str) else json.dumps(value) for key, value in self.data.items() if value is not None}
-
-    def has(self, entries: Entries) -> bool:
-        return entries.items() <= self.entries.items()
-
-
-class Folder:
+class Engine(Folder):
     def __init__(self, settings: Settings) -> None:
         if not settings.path:
             raise InvalidInput(f"{settings.where}.path: write the folder of this environment's secrets, such as slipway/prod")
         self.vault, self.settings = Vault(settings), settings
         self._checked = False
+        super().__init__("vault", self.vault.name)
 
     def title(self, name: str) -> str:
         return f"{self.settings.mount}/{self.settings.path}/{name}"
 
-    def command(self, verb: str, name: str) -> str:
+    def advice(self, action: Action, name: str, version: int = 0) -> str:
+        verb = {"put": "put", "forget": "metadata delete", "undo": f"rollback -version={version}"}[action]
+        return self._command(verb, name) + (" @FILE" if action == "put" else "")
+
+    def _command(self, verb: str, name: str) -> str:
         namespace = self.settings.namespace and f" -namespace={self.settings.namespace}"
         return f"vault kv {verb}{namespace} -mount={self.settings.mount} {self.settings.path}/{name}"
 
     def read(self, name: str, also_gone: bool = False) -> Secret:
-        """Raise ``Conflict`` for a deleted version, unless the caller will replace it."""
         path = self._path("data", name)
         answer = self.vault.request("GET", path)
         if answer.status == 404 and answer.body == {"errors": []}:
@@ -74,31 +54,12 @@ class Folder:
             raise self._is_gone(name, found)
         return found
 
-    def update(self, name: str, seen: Secret, wanted: Callable[[Secret], Entries]) -> Secret:
-        """Give a secret the entries that ``wanted`` computes from it, and keep its others. If somebody wrote since ``seen``, begin again with that."""
-        for _ in range(_TRIES):
-            entries = wanted(seen)
-            if seen.has(entries):
-                return seen
-            data = {**seen.data, **{key: value for key, value in entries.items() if not seen.has({key: value})}}
-            if version := self._write(name, data, seen.version):
-                return Secret(version, data)
-            seen = self.read(name, bool(seen.gone))
-        raise Busy(f"{self.title(name)} in {self.vault.name} keeps changing: find out who else writes it, and repeat this command")
-
-    def note(self, ids: Entries) -> None:
-        """Add names to the index. That comes before their values, so that an interrupted run leaves none that it lacks."""
-        if ids:
-            self.update(INDEX, self.read(INDEX), lambda index: {name: id_ or index.entries.get(name, "") for name, id_ in ids.items()})
-
     def delete(self, name: str, for_good: bool) -> None:
-        """Delete the newest version, which can be undone, or all versions."""
         path = self._path("metadata" if for_good else "data", name)
         if (answer := self.vault.request("DELETE", path)).status not in (200, 204):
             raise self.vault.failure(answer, path)
 
-    def _write(self, name: str, data: Mapping[str, Any], seen: int) -> int:
-        """Return the new version, or 0 if the secret is no longer in the version ``seen``."""
+    def write(self, name: str, data: Mapping[str, Any], seen: int) -> int:
         path, values = self._path("data", name), Secret(data=data).entries.values()
         if any(map(_SURROGATE.search, values)):
             raise InvalidInput(f"the secret {name} has a value that is not UTF-8 text, which Vault would change: encode it, for example with base64")
@@ -130,7 +91,7 @@ class Folder:
         self._checked = True
 
     def _is_gone(self, name: str, secret: Secret) -> Conflict:
-        steps = [f"{self.command(f'undelete -versions={secret.version}', name)}  # bring it back"] if secret.gone == "deleted" else []
-        steps.append(f"{self.command('put', name)} @FILE  # or store the entries of a JSON file")
+        steps = [f"{self._command(f'undelete -versions={secret.version}', name)}  # bring it back"] if secret.gone == "deleted" else []
+        steps.append(f"{self.advice('put', name)}  # or store the entries of a JSON file")
         said = f"version {secret.version} of {self.title(name)} in {self.vault.name} is {secret.gone}; no run replaces it by itself"
         return Conflict("\n".join([said, *(f"  next:  {step}" for step in steps)]), secret=name)
