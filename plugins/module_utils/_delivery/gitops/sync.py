@@ -8,7 +8,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, labels, ownership
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet
@@ -78,7 +77,7 @@ def leave(client: Client, puller: Puller, check: bool) -> Result:
     for kind, each in [] if check else doomed:
         client.delete(kind, each["metadata"]["namespace"], each["metadata"]["name"])
     # Flux needs a release's namespace to uninstall it. Without a working Flux, the removal of the namespace names what is left.
-    for _ in Clock(client.clock, client.sleep).poll(_UNINSTALL_SECONDS, 2):
+    for _ in client.poll(_UNINSTALL_SECONDS, 2):
         if check or not client.find(kinds.HELM_RELEASE, None, selector, optional=True):
             break
     return Result([_title(each) for _, each in doomed], list(_hand_over(client, puller.target, _FLUX, MANAGER, check)))

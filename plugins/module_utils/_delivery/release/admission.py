@@ -11,7 +11,6 @@ import json
 from collections.abc import Callable, Container, Iterable, Sequence
 from contextlib import suppress
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import ADMITTED, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
@@ -183,5 +182,5 @@ def _await(client: Client, counts: Callable[[], bool], progress: Progress) -> No
     progress(Passing("waiting for the cluster to read the list of admitted images"))
     client.until = None
     client.sleep(_RELOAD)
-    if not any(counts() for _ in Clock(client.clock, client.sleep).poll(_PATIENCE - _RELOAD, 0.2)):
+    if not any(counts() for _ in client.poll(_PATIENCE - _RELOAD, 0.2)):
         raise NotReady(f"nothing was released: after {_PATIENCE:.0f} s, {client.host} still uses the earlier list of admitted images; run this again")

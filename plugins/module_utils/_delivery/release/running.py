@@ -17,8 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
-VERSION = labels.VERSION
-
 
 @dataclass(frozen=True)
 class Running:

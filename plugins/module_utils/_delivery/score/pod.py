@@ -23,7 +23,6 @@ LIVENESS = {"periodSeconds": 10, "timeoutSeconds": 3, "failureThreshold": 3}
 STARTUP = {"periodSeconds": 1, "timeoutSeconds": 2, "failureThreshold": 60}
 MARGIN_SECONDS = 5
 VOLUME_SIZE = "1Gi"
-SECURITY = RESTRICTED_CONTAINER
 
 
 def spec(context: Context, configurations: Mapping[str, Configuration]) -> Manifest:
@@ -63,7 +62,10 @@ def of_process(context: Context, process: Process, configurations: Mapping[str, 
 def _guard(context: Context) -> list[Manifest]:
     """Create the container of the proxy that guards the service's routes, if there is one. It stops together with the service."""
     answers = Probe(login.probe(context))
-    return [{**each, "securityContext": SECURITY, **_probes(answers, answers, answers), "lifecycle": _leave(context)} for each in login.containers(context)]
+    return [
+        {**each, "securityContext": RESTRICTED_CONTAINER, **_probes(answers, answers, answers), "lifecycle": _leave(context)}
+        for each in login.containers(context)
+    ]
 
 
 def requests(context: Context) -> dict[str, Any]:
@@ -106,7 +108,7 @@ def container(context: Context, source: Container, config: Configuration) -> Man
         **({"envFrom": config.env_from} if config.env_from else {}),
         **({"env": config.env} if config.env else {}),
         "resources": _amounts(context, source),
-        "securityContext": SECURITY,
+        "securityContext": RESTRICTED_CONTAINER,
         "volumeMounts": [*scratch, *config.mounts, *mounted],
     }
 

@@ -166,10 +166,8 @@ def _declared(monitored: MonitoredEnvironment, endpoint: Endpoint, number: int) 
         _set("job", endpoint.role),
     ]
     # `if` is VictoriaMetrics' own: https://docs.victoriametrics.com/victoriametrics/relabeling/
-    kept = [
-        {"action": "drop", "if": f'{{__name__=~"{_INTERNALS}",__name__!~"{_EXCEPT}"}}'},
-        *(_gateway_services(monitored) if endpoint.role == GATEWAY else []),
-    ]
+    kept = [{"action": "drop", "if": f'{{__name__=~"{_INTERNALS}",__name__!~"{_EXCEPT}"}}'}]
+    kept += _gateway_services(monitored) if endpoint.role == GATEWAY else []
     more: Config = {"scrape_interval": f"{GATEWAY_SECONDS}s"} if endpoint.role == GATEWAY else {}
     return _job(name, "endpointslice", _PLATFORM_LIMIT, relabel, metrics_path=endpoint.path, scheme=endpoint.scheme, metric_relabel_configs=kept, **more)
 

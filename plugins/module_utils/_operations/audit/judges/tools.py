@@ -56,9 +56,8 @@ def metrics(context: AuditContext) -> list[Fact]:
 def dashboards(context: AuditContext) -> Iterator[Fact]:
     found = context.cluster.everywhere("GrafanaDashboard.grafana.integreatly.org")
     homes = [one["metadata"]["namespace"] for one in context.cluster.everywhere("Deployment") if "grafana" in name_of(one)]
-    found = found or [
-        one for one in context.cluster.visible("ConfigMap", [*homes, *context.namespaces]) if "grafana_dashboard" in dig(one, "metadata", "labels")
-    ]
+    maps = [] if found else context.cluster.visible("ConfigMap", [*homes, *context.namespaces])
+    found = found or [one for one in maps if "grafana_dashboard" in dig(one, "metadata", "labels")]
     yield from _running(context, ["grafana"], "Grafana")
     yield configured(named(found[0]), "is a dashboard") if found else unknown("cluster", "no dashboard was seen")
 
@@ -127,9 +126,8 @@ def images_scanned(context: AuditContext, workload: Workload) -> Iterator[Fact]:
 
 def images_signed(context: AuditContext) -> Iterator[Fact]:
     found = [one for one in context.cluster.everywhere("ClusterImagePolicy.policy.sigstore.dev") if one["spec"].get("mode", "enforce") == "enforce"]
-    if found and not all(
-        dig(context.cluster.namespace(name), "metadata", "labels").get("policy.sigstore.dev/include") == "true" for name in context.namespaces
-    ):
+    labels = (dig(context.cluster.namespace(name), "metadata", "labels") for name in context.namespaces)
+    if found and not all(each.get("policy.sigstore.dev/include") == "true" for each in labels):
         found = []
     for one in context.cluster.everywhere("ClusterPolicy.kyverno.io"):
         checks = [check for rule in one["spec"].get("rules") or [] for check in rule.get("verifyImages") or []]
@@ -204,9 +202,8 @@ def _target(source: Object) -> str:
 
 
 def api_gateway(context: AuditContext) -> list[Fact]:
-    routes = [
-        one for one in context.cluster.visible("Ingress", context.namespaces) if any(key.endswith(_GUARDS) for key in dig(one, "metadata", "annotations"))
-    ]
+    ingresses = context.cluster.visible("Ingress", context.namespaces)
+    routes = [one for one in ingresses if any(key.endswith(_GUARDS) for key in dig(one, "metadata", "annotations"))]
     return [configured(named(one), "has a login, a rate limit or a plugin") for one in routes] or _running(context, _GATEWAYS, "an API gateway")
 
 

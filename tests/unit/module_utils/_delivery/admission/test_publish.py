@@ -63,7 +63,7 @@ class Stage:
         say.say([say.StatementSpec(kind, self.image(name, number), {"environment": "stage", **fields})], KEYS["stage"], lambda _: self.registry, self.now)
 
     def manifests(self, services):
-        labels = {name: {"app.kubernetes.io/name": name, running.VERSION: f"v{number}"} for name, number in services.items()}
+        labels = {name: {"app.kubernetes.io/name": name, "app.kubernetes.io/version": f"v{number}"} for name, number in services.items()}
         pods = {name: {"template": {"spec": {"containers": [{"name": "web", "image": self.image(name, number)}]}}} for name, number in services.items()}
         return [{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": name, "labels": labels[name]}, "spec": pods[name]} for name in services]
 
