@@ -19,7 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, NAMESPACE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import sent
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.task import rollout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import Request, render_request
@@ -84,7 +84,7 @@ def check(kubeconfig: str, namespace: str) -> None:
         assert one[1] != two[1], "two versions have the same identity"
     finally:
         client.until = None
-        client.delete(plan.NAMESPACE, None, namespace)
+        client.delete(NAMESPACE, None, namespace)
     kinds = {each["kind"] for each in served}
     print(f"equal plans for {', '.join(sorted(kinds))}; not served here: {', '.join(sorted({each['kind'] for each in first} - kinds)) or 'none'}")
 

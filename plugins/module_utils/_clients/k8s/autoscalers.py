@@ -12,10 +12,9 @@ from contextlib import suppress
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Key, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import AUTOSCALER, Key, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Item, Plan, obsolete
 
-AUTOSCALER = BUILT_IN["autoscaling", "v2", "HorizontalPodAutoscaler"]
 _HOLDER = f"{MANAGER}-handover"
 _SCALERS = {"kube-controller-manager", MANAGER, _HOLDER}
 """The field managers that set the number for an autoscaler: its controller, ``scale_first`` and ``hold``."""

@@ -17,15 +17,11 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 
-NAME = "app.kubernetes.io/name"
-INSTANCE = "app.kubernetes.io/instance"
 PRIMARY = "-primary"
 """Flagger appends this to the name of a service in the pods that serve its users (primaries.py)."""
-PROCESS = "slipway.platform/process"
-"""Label of the objects and pods of a further process or a scheduled job, with its name."""
 SECRET_VERSIONS = "slipway.platform/secret-versions"
 """Annotation of a pod template: ``name=version`` of each Secret that it reads, with commas between them."""
 MIGRATION_INPUTS = "slipway.platform/migration-inputs"
@@ -33,13 +29,13 @@ MIGRATION_INPUTS = "slipway.platform/migration-inputs"
 
 
 def service_of(manifest: Mapping[str, Any]) -> str:
-    labels = manifest["metadata"].get("labels") or {}
-    name = str(labels.get(NAME, ""))
-    return name.removesuffix(PRIMARY) if name == f"{labels.get(INSTANCE)}{PRIMARY}" else name
+    own = labels.of(manifest)
+    name = str(own.get(labels.NAME, ""))
+    return name.removesuffix(PRIMARY) if name == f"{own.get(labels.INSTANCE)}{PRIMARY}" else name
 
 
 def process_of(manifest: Mapping[str, Any]) -> str:
-    return str((manifest["metadata"].get("labels") or {}).get(PROCESS, ""))
+    return str(labels.of(manifest).get(labels.PROCESS, ""))
 
 
 def deployments(manifests: Iterable[Object]) -> dict[str, Object]:
@@ -49,7 +45,7 @@ def deployments(manifests: Iterable[Object]) -> dict[str, Object]:
 
 def service_in(peer: Object) -> str:
     """Return the service of this namespace that a peer of a NetworkPolicy names, or ""."""
-    return "" if "namespaceSelector" in peer else str(((peer.get("podSelector") or {}).get("matchLabels") or {}).get(NAME, ""))
+    return "" if "namespaceSelector" in peer else str(((peer.get("podSelector") or {}).get("matchLabels") or {}).get(labels.NAME, ""))
 
 
 def flags_of(service: str) -> str:

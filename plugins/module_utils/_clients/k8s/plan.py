@@ -11,10 +11,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import applyset, labels, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DEFINITION, Key, Kind, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEFINITION, NAMESPACE, Key, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import Change
 
-NAMESPACE = BUILT_IN["", "v1", "Namespace"]
 _SERVED_WITHIN = 30.0  # seconds after a definition was created; a busy API server needs a few
 
 

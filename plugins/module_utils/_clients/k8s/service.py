@@ -12,11 +12,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Execute, Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, Kind, Object
-
-DEPLOYMENT, ENDPOINT_SLICE = BUILT_IN["apps", "v1", "Deployment"], BUILT_IN["discovery.k8s.io", "v1", "EndpointSlice"]
-CONFIG_MAP, NAMESPACE, POD, SECRET = (BUILT_IN["", "v1", kind] for kind in ("ConfigMap", "Namespace", "Pod", "Secret"))
-NETWORK_POLICY = BUILT_IN["networking.k8s.io", "v1", "NetworkPolicy"]
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, ENDPOINT_SLICE, NAMESPACE, POD, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 
 
 @dataclass(frozen=True)
@@ -95,7 +92,3 @@ def pods_of(cluster: Cluster, deployment: Object) -> list[Object]:
     """Return all pods of a Deployment, with those that are ending."""
     selector = labels.matching(deployment["spec"]["selector"]["matchLabels"])
     return cluster.client.find(POD, deployment["metadata"]["namespace"], selector)
-
-
-def is_ready(pod: Object) -> bool:
-    return any(condition["type"] == "Ready" and condition["status"] == "True" for condition in pod.get("status", {}).get("conditions", []))

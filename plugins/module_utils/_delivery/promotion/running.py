@@ -20,7 +20,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 
 YES, NO, UNKNOWN = "yes", "no", "unknown"

@@ -212,7 +212,7 @@ def wait(client: Client, stack: Stack, targets: Sequence[Mapping[str, Any]], sec
     metrics, until = Metrics(Server(Address(**stack.addresses["prometheus"]), client)), client.clock() + seconds
     while True:
         try:
-            missing = [each for each in targets if metrics.value(each["query"]) < each["least"]]
+            missing = metrics.down(targets)
             if not missing:
                 return
             state = _unread(metrics, missing)

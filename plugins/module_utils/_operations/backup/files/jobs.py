@@ -19,8 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, ready, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB as CRON_JOB
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import JOB, POD, Object, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, JOB, POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import owned
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs

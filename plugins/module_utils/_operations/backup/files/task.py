@@ -14,13 +14,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, NAMESPACE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.jobs import CRON_JOB
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import OF_USERS, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Claim, Given

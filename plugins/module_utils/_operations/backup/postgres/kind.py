@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import literal
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Copy, Fingerprint, Kept, Part, Point, Target
@@ -74,7 +74,7 @@ class Postgres:
         if namespace:
             tls, authority = pods.certificate(self._result["host"])
             at = self._recover(parts, target, label, namespace, tls)
-            pod = self._client.get(pods.POD, namespace, name := pods.name_of(label)) or {}
+            pod = self._client.get(POD, namespace, name := pods.name_of(label)) or {}
             access = {"pod": name, "host": pod["status"]["podIP"], "ca.crt": authority}
             return [Copy(label, namespace, f"the pod {namespace}/{name}", at, access) for _ in parts]
         self._need_server()
@@ -97,7 +97,7 @@ class Postgres:
         if not copy.namespace:
             return []
         name = pods.name_of(copy.label)
-        damaged = (self._client.get(pods.POD, copy.namespace, name) or {}).get("metadata", {}).get("annotations", {}).get(_DAMAGED)
+        damaged = (self._client.get(POD, copy.namespace, name) or {}).get("metadata", {}).get("annotations", {}).get(_DAMAGED)
         with self._ticker.during(f"Checking the indexes of {part.database}"):
             return [*server.damage(self._psql(copy.namespace, name), part.database), *([_damage(damaged)] if damaged else [])]
 
@@ -158,7 +158,7 @@ class Postgres:
             raise NotReady(f"the pod {self._namespace}/{server.POD} does not serve; {step}")
 
     def _pod(self) -> Object | None:
-        return self._client.get(pods.POD, self._namespace, server.POD)
+        return self._client.get(POD, self._namespace, server.POD)
 
     def _pods(self, namespace: str) -> pods.Pods:
         access = grant(self._context.store, namespace, server.REPOSITORY, "pgbackrest", read_only=True)

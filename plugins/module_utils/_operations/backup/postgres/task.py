@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NAMESPACE, STATEFUL_SET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NAMESPACE, POD, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import versions
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
@@ -40,7 +40,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     if check_mode and not kubeconfig.is_file():
         return Recovered(True)
     client, image = Client.open(kubeconfig), stateful["spec"]["template"]["spec"]["containers"][0]["image"]
-    if (serves := server.serves(client.get(pods.POD, namespace, server.POD))) or check_mode:
+    if (serves := server.serves(client.get(POD, namespace, server.POD))) or check_mode:
         return Recovered(not serves)
     store = opened(given, progress)
     access = grant(store.at(params["history"] or store.history), namespace, server.REPOSITORY, "pgbackrest", read_only=True)
@@ -67,8 +67,8 @@ def _free_the_claim(client: Client, stateful: Object) -> None:
     _record(client, namespace, str(existing.major) if existing else stateful["metadata"]["annotations"][versions.ANNOTATION])
     pods.remove(client, namespace, _LABEL)
     client.delete(STATEFUL_SET, namespace, stateful["metadata"]["name"])
-    client.delete(pods.POD, namespace, server.POD)
-    pods.gone(client, pods.POD, namespace, server.POD)
+    client.delete(POD, namespace, server.POD)
+    pods.gone(client, POD, namespace, server.POD)
     claim = client.get(CLAIM, namespace, server.CLAIM)
     if claim and claim["metadata"].get("deletionTimestamp"):
         pods.gone(client, CLAIM, namespace, server.CLAIM)

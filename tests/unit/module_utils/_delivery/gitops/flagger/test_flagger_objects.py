@@ -15,7 +15,8 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import NAME, id_of, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import pullers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import adoption
