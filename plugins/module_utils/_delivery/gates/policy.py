@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, stop, upstream, versions, vex
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import rejected, upstream, versions, vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.bypass import SHUT, Bypass
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Part, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION, ENVIRONMENT, NAMES, choices
@@ -46,12 +46,13 @@ _TOP = {
     "environment": ENVIRONMENT,
     "from": ENVIRONMENT,
     "keys": {**named(_KEY_FILE, *_KEY_NAME, minProperties=1), "x-expected": "a map of names and paths of public keys"},
-    "versions": versions.DEFINITION.schema,
+    "versions": None,  # holds the place for the gate's schema
     "gates": {**mapping(_BELOW), "x-unknown": _HINTS},
     "records": mapping({"by": NAMES}, ("by",)),
-    "stop": stop.DEFINITION.schema,
+    "stop": None,
     "bypass": mapping({"from": NAMES, "longest": DURATION, "also": choices(SHUT)}, ("from",)),
     "rollback": mapping({"skip": choices(["windows", "approvals", "attestations"])}, ("skip",)),
+    **{gate.name: gate.schema for gate in GATES if gate.top},
 }
 POLICY: Schema = {
     "$schema": "https://json-schema.org/draft/2020-12/schema",

@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import POLICY, _digest, check_text, load
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
@@ -262,6 +263,12 @@ def test_keys_are_found_from_an_inventory_behind_a_link(folder: Path) -> None:
 
 
 # --- the schema, the guide, the examples
+
+
+def test_the_table_has_every_gate(checkout: Path) -> None:
+    files = (checkout / "plugins/module_utils/_delivery/gates").glob("*.py")
+    defined = [file.stem for file in files if "\nDEFINITION = " in file.read_text()]
+    assert sorted(gate.name for gate in GATES) == sorted(defined), "a gate that table.py lacks is never asked"
 
 
 def test_the_schema_is_one() -> None:
