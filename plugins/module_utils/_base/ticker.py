@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 
 _LINE_EVERY = 15.0  # seconds
@@ -43,9 +44,3 @@ class Ticker:
     def waiting(self, text: str, notice: ExitStack) -> Callable[[str], None]:
         """Return the function that a lock calls with the process that holds it. It shows the process until ``notice`` is closed."""
         return lambda who: notice.enter_context(self.during(f"{text}: {who}"))
-
-
-def duration(seconds: float) -> str:
-    """Format seconds as 3m12s or 45s."""
-    minutes, rest = divmod(int(seconds), 60)
-    return f"{minutes}m{rest:02d}s" if minutes else f"{rest}s"

@@ -19,13 +19,6 @@ _OFFSET = re.compile(r"(?:UTC ?|GMT ?)?([+-])(\d\d?)(?::?([0-5]\d))?", re.ASCII)
 _ISO = re.compile(r"[-\dW]{7,10}[Tt _]\d\d(:?\d\d(:?\d\d([.,]\d+)?)?)?(Z|[+-]\d\d(:?[0-5]\d){0,2})", re.ASCII)
 
 
-def text(moment: datetime) -> str:
-    """Format an aware datetime as ``2026-11-21T12:00:00Z``."""
-    if moment.tzinfo is None:
-        raise ValueError("a time needs a time zone")
-    return moment.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-
-
 def parse(value: object, what: str = "time") -> datetime:
     """Return an aware datetime in UTC. Raise ``InvalidInput`` for a text without an offset from UTC."""
     try:

@@ -115,18 +115,17 @@ def tree_info(params: dict[str, Any], check_mode: bool, progress: Progress, star
     params = plain(params, "options")
     puller = Puller.of(params["tree"], params["environment"], "", params["namespace"])
     place = (started.folder / Path(params["tree"].get("path") or "").expanduser() / params["environment"]).resolve()
-    recorded, services, end = {name: each["image"] for name, each in params["recorded"].items()}, params["services"], clock.monotonic() + params["wait"]
-    while True:
+    recorded, services = {name: each["image"] for name, each in params["recorded"].items()}, params["services"]
+    for waited in clock.poll(params["wait"], _POLL_SECONDS):
         try:
             state = arrival.SyncState.read(puller, place, recorded, Path(params["kubeconfig"]))
             found = state.arrivals(services)
         except SlipwayError as error:
             state, found = None, [Arrival(name, "", "", Verdict.UNKNOWN, error.message) for name in services]
         pending = [one for one in found if one.verdict is not Verdict.GOOD]
-        if not pending or any(one.hopeless for one in pending) or clock.monotonic() >= end:
+        if not pending or any(one.hopeless for one in pending) or waited >= params["wait"]:
             break
         progress(Passing(f"waiting for {pending[0].service}: {pending[0].reason}"))
-        clock.sleep(_POLL_SECONDS)
     found += state.charts() if state else []
     for line in arrival.lines(found):
         progress(line)

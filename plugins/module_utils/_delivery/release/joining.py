@@ -71,10 +71,11 @@ def _name(pod: Object) -> str:
 
 def _wait(client: Client, pods: Callable[[], list[Object]], seconds: float, progress: Progress) -> list[Object]:
     """Wait until there are no such pods. Return those that are left after this time."""
-    client.until, until, shown = None, client.clock() + seconds, ""
-    while (left := pods()) and client.clock() < until:
+    client.until, shown = None, ""
+    for waited in client.poll(seconds, 1):
+        if not (left := pods()) or waited >= seconds:
+            break
         if _name(left[0]) != shown:
             shown = _name(left[0])
             progress(Passing(f"mesh: waiting for the pod {shown}"))
-        client.sleep(1)
     return left

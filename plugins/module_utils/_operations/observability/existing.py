@@ -209,8 +209,8 @@ def _no_page(server: Server, answer: bytes) -> None:
 
 def wait(client: Client, stack: Stack, targets: Sequence[Mapping[str, Any]], seconds: int, progress: Progress) -> None:
     """Wait until Prometheus reads the targets. The operator needs a minute or two to reload it."""
-    metrics, until = Metrics(Server(Address(**stack.addresses["prometheus"]), client)), client.clock() + seconds
-    while True:
+    metrics = Metrics(Server(Address(**stack.addresses["prometheus"]), client))
+    for waited in client.poll(seconds, _PAUSE):
         try:
             missing = metrics.down(targets)
             if not missing:
@@ -218,10 +218,9 @@ def wait(client: Client, stack: Stack, targets: Sequence[Mapping[str, Any]], sec
             state = _unread(metrics, missing)
         except Unreachable as error:
             state = error.message
-        if client.clock() >= until:
-            raise NotReady(f"the monitors are applied, but after {seconds} s {state}")
-        progress(Passing(f"waiting for Prometheus: {state.partition('. ')[0]}"))
-        client.sleep(_PAUSE)
+        if waited < seconds:
+            progress(Passing(f"waiting for Prometheus: {state.partition('. ')[0]}"))
+    raise NotReady(f"the monitors are applied, but after {seconds} s {state}")
 
 
 def _unread(metrics: Metrics, missing: Sequence[Mapping[str, Any]]) -> str:

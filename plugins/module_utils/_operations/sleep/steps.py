@@ -149,14 +149,13 @@ class Sleeper:
         return [pod["metadata"]["name"] for pod in busy.living(self.store.client, switch.namespace, labels)] if labels else []
 
     def _until_none(self, look: Callable[[], list[str]], what: str, seconds: float) -> list[str]:
-        client = self.store.client
         said: list[str] = []
-        until = client.clock() + seconds
-        while (left := look()) and client.clock() < until:
+        for waited in self.store.client.poll(seconds, _POLL_SECONDS):
+            if not (left := look()) or waited >= seconds:
+                break
             if left != said:
                 said = left
                 self.progress(Passing(f"Waiting for the end of {what}: {', '.join(left)}"))
-            client.sleep(_POLL_SECONDS)
         return left
 
     def _until_ready(self, night: Night, turn: str) -> None:

@@ -4,13 +4,7 @@
 
 from __future__ import annotations
 
-import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker, duration
-
-
-@pytest.mark.parametrize(("seconds", "text"), [(0.4, "0s"), (59.9, "59s"), (60, "1m00s"), (192, "3m12s")])
-def test_durations_read_well(seconds: float, text: str) -> None:
-    assert duration(seconds) == text
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 
 
 def test_a_line_comes_at_once() -> None:
