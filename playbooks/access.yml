@@ -5,13 +5,11 @@
   hosts: all
   gather_facts: false
   vars_files: [vars.yml]
+  vars:
+    slipway_stage: access
   tasks:
-    - name: Check the inventory
-      slipway.platform.preflight:
-        environment: "{{ slipway_environment }}"
-        settings: "{{ slipway.run.missing }}"
-        checks: "{{ slipway.run.mistakes }}"
-        inventory: true
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Read the names that only score.yaml has
       ansible.builtin.include_tasks: tasks/score.yml
@@ -34,3 +32,6 @@
     - name: Show how to use it
       ansible.builtin.debug:
         msg: "export KUBECONFIG={{ __access.path | quote }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

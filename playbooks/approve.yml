@@ -11,12 +11,11 @@
   vars_files: [vars.yml, vars/promotion.yml]
   module_defaults:
     slipway.platform.promotion_waiting: "{{ __promotion_waiting }}"
+  vars:
+    slipway_stage: approve
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Find the waiting plan
       slipway.platform.promotion_waiting:
@@ -43,3 +42,6 @@
       ansible.builtin.debug:
         msg: "{{ __promotion_approval.statements | map(attribute='reference') }}"
       when: not ansible_check_mode
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -8,14 +8,15 @@
   gather_facts: false
   vars_files: [vars.yml, vars/audit.yml, vars/promotion.yml]
   vars:
+    slipway_stage: audit
     slipway_reads: true
     __slipway_probes: "{{ probes.split(',') | map('trim') | select if probes | default('') is string and probes is defined else probes | default([]) }}"
     __kubeconfig: "{{ slipway.kubeconfig if __audit_inventory else kubeconfig | default(lookup('ansible.builtin.env', 'KUBECONFIG')) }}"
     # The name namespace is Jinja's own, so only a lookup finds the variable.
     __namespace: "{{ lookup('ansible.builtin.vars', 'namespace', default=[slipway_namespace] if __audit_inventory else []) }}"
   tasks:
-    - name: Find the environment
-      ansible.builtin.include_tasks: tasks/known.yml
+    - name: Begin the stage
+      ansible.builtin.include_tasks: tasks/begin.yml
       when: __audit_inventory
 
     - name: Show that the inventory is left out
@@ -45,6 +46,9 @@
         directory: "{{ output | default(slipway_state_dir ~ '/reports' if __audit_inventory else '.slipway/audit') }}"
         page: "{{ report | default(omit) }}"
       register: __audit
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
     - name: Check that no item failed
       ansible.builtin.assert:

@@ -23,11 +23,10 @@
       register: __saved
       when: not slipway_reads
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
       vars:
         __save_point: "{{ point | default(__saved.points[0].name) | default('') if service is not defined and resource is not defined else '' }}"
-      when: not slipway_reads
 
     - name: List the points
       slipway.platform.backup_info:

@@ -7,12 +7,11 @@
   hosts: all
   gather_facts: false
   vars_files: [vars.yml, vars/promotion.yml]
+  vars:
+    slipway_stage: bypass
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Attach the bypass to the images
       slipway.platform.promotion_statement:
@@ -36,3 +35,6 @@
       loop: "{{ __promotion_bypass.statements }}"
       loop_control:
         label: "{{ item.digest }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -46,5 +46,5 @@
         step: swap
       when: not ansible_check_mode
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

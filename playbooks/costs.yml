@@ -7,19 +7,14 @@
   gather_facts: false
   vars_files: [vars.yml]
   vars:
+    slipway_stage: costs
     slipway_reads: true
   tasks:
-    - name: Find the environment
-      ansible.builtin.import_tasks: tasks/known.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
-    - name: Read the score.yaml of every service
-      slipway.platform.score_info:
-        services: "{{ slipway_services }}"
-        project_dir: "{{ slipway_project_dir }}"
-        namespace: "{{ slipway_namespace }}"
-        resources: "{{ slipway_resources | default([]) }}"
-        released: "{{ (release_result | default({})).services | default({}) }}"
-      register: __slipway_score
+    - name: Read the services
+      ansible.builtin.import_tasks: tasks/score_of_checkout.yml
       when: slipway.on_aws
 
     - name: Estimate the costs besides the nodes
@@ -48,3 +43,6 @@
         estimate: "{{ __slipway_estimate if slipway.on_aws else omit }}"
       vars:
         __in_cloudwatch: "{{ slipway.observability_provider == 'aws' and slipway.observability_profile != 'off' }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

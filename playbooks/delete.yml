@@ -49,5 +49,5 @@
       slipway.platform.backup_copy: *copy
       when: copy is defined
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

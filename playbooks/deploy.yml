@@ -54,13 +54,13 @@
           ansible.builtin.import_tasks: tasks/unused_data.yml
           tags: release
 
-        - name: End the stage
-          ansible.builtin.import_tasks: tasks/end.yml
+        - name: Save the results of the roles
+          ansible.builtin.import_tasks: tasks/save_results.yml
           tags: always
       always:
         # A failed release may have used new secrets, too.
-        - name: Save the secrets and records
-          ansible.builtin.import_tasks: tasks/save.yml
+        - name: End the stage
+          ansible.builtin.import_tasks: tasks/end.yml
           tags: always
 
   post_tasks:

@@ -56,3 +56,6 @@
       retries: 60
       delay: 5
       when: not ansible_check_mode
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

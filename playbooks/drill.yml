@@ -39,6 +39,9 @@
       ansible.builtin.import_tasks: tasks/drilled.yml
       when: not ansible_check_mode
 
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
+
     - name: Stop if a check has failed
       ansible.builtin.fail:
         msg: "the drill has failed, so do not rely on these backups:\n{{ __drill.report }}"

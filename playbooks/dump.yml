@@ -10,11 +10,8 @@
   vars:
     slipway_stage: dump
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Write the dump
       slipway.platform.postgres_dump:
@@ -27,3 +24,6 @@
         resource: "{{ resource | default('') }}"
         file: "{{ file | default('') }}"
         format: "{{ format | default(omit) }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

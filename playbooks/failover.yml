@@ -13,16 +13,12 @@
   vars:
     slipway_stage: failover
   tasks:
-    - name: Check the inventory and the options
-      slipway.platform.preflight:
-        environment: "{{ slipway_environment }}"
-        settings: "{{ slipway.run.missing }}"
-        checks: "{{ slipway.run.mistakes + [__whole] }}"
-        inventory: true
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
       vars:
-        __whole:
-          that: "{{ service is not defined and resource is not defined and ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0 }}"
-          otherwise: "a failover moves the whole environment: leave out --tags, --skip-tags, -e service and -e resource"
+        __slipway_checks:
+          - that: "{{ service is not defined and resource is not defined and ansible_run_tags | list == ['all'] and ansible_skip_tags | length == 0 }}"
+            otherwise: "a failover moves the whole environment: leave out --tags, --skip-tags, -e service and -e resource"
       tags: always
 
     - name: Take the settings of the standby region
@@ -52,6 +48,9 @@
         - name: Put aside the kubeconfig and the results of the lost region
           slipway.platform.backup_region:
             step: leave
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
 - name: Rebuild the environment
   ansible.builtin.import_playbook: rebuild.yml

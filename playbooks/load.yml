@@ -38,5 +38,5 @@
     - name: Replace the database with the dump
       slipway.platform.postgres_load:
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

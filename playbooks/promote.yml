@@ -180,7 +180,7 @@
       when: __promotion_plan.outcome == 'defer'
 
     - name: Save the waiting plan
-      ansible.builtin.import_tasks: tasks/save.yml
+      ansible.builtin.import_tasks: tasks/end.yml
       when: __promotion_plan.outcome == 'defer' and not ansible_check_mode
 
     - name: Stop if deferred or in check mode
@@ -235,7 +235,7 @@
       when: slipway.backups | length > 0 and __promotion_unsaved | length > 0
 
     - name: Save the result of that role
-      ansible.builtin.include_tasks: tasks/end.yml
+      ansible.builtin.include_tasks: tasks/save_results.yml
       vars:
         slipway_results: [backup_result]
       when: __promotion_provisions and slipway.backups | length > 0
@@ -243,8 +243,8 @@
     - name: Name the data that no service uses
       ansible.builtin.import_tasks: tasks/unused_data.yml
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
     - name: Show the promoted images
       ansible.builtin.debug:

@@ -23,12 +23,3 @@
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml
       tags: always
-
-    - name: Record the applied settings
-      ansible.builtin.import_tasks: tasks/applied.yml
-      tags: always
-
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
-      when: __slipway_first is not defined # site.yml saves after its release
-      tags: always

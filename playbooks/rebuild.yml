@@ -102,10 +102,6 @@
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml
 
-    - name: Save the rebuilt environment
-      slipway.platform.backup_rebuild:
-        step: finish
-
     - name: Show how to reach the services
       ansible.builtin.debug:
         msg: "{{ [slipway_environment ~ ' is back'] + slipway.closing.requests.values() | list }}"

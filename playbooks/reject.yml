@@ -9,6 +9,7 @@
   gather_facts: false
   vars_files: [vars.yml, vars/promotion.yml]
   vars:
+    slipway_stage: reject
     __lifts: "{{ lift | default(false) | string | lower in ['true', 'yes'] }}"
   module_defaults:
     slipway.platform.promotion_statement:
@@ -18,8 +19,8 @@
       aws_profile: "{{ slipway.aws.profile }}"
     slipway.platform.promotion_waiting: "{{ __promotion_waiting }}"
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/inventory.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     # A misspelt value must not sign the opposite.
     - name: Check the option lift
@@ -28,9 +29,6 @@
         fail_msg: write -e lift=true or -e lift=false
         quiet: true
       when: lift is defined
-
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
 
     - name: Lift the rejection
       when: __lifts
@@ -72,3 +70,6 @@
       loop: "{{ __promotion_rejection.statements }}"
       loop_control:
         label: "{{ item.digest }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -57,3 +57,6 @@
         release_definitions: "{{ __slipway_serving.definitions }}"
         release_images: "{{ __promotion_recorded.images | default({}) | combine(slipway.kept.images) }}"
         release_imported: "{{ __render_imported.references | default((image_result | default({})).imported) | default({}) | combine(slipway.kept.imported) }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

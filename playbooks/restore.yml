@@ -54,5 +54,5 @@
             step: drop
           when: __swapped is not defined
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -101,5 +101,5 @@
         __images: "{{ __slipway_running.services.values() | map(attribute='image') | list }}"
         __lines: "{{ __names | zip(__versions) | map('join', ' ') | map('trim') | zip(__images) | map('join', ': ') | list }}"
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

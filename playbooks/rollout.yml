@@ -12,14 +12,8 @@
     slipway_needs: [cluster_result, ingress_result]
     __built_in: "{{ registry_result.host | default('') }}"
   pre_tasks:
-    # The decision of a person takes no lock: it must be quick, also while another run watches the rollout. That run follows it.
-    - name: Read the results of earlier runs
-      ansible.builtin.import_tasks: tasks/returned.yml
-      when: rollout is defined and slipway_state_dir is defined
-
     - name: Begin the stage
-      ansible.builtin.include_tasks: tasks/begin.yml
-      when: ingress_result is not defined
+      ansible.builtin.import_tasks: tasks/begin.yml
 
   tasks:
     - name: Stop if the environment sleeps, since it then has no rollout
@@ -58,9 +52,8 @@
       ansible.builtin.import_tasks: tasks/admission.yml
       when: __release is changed # noqa: no-handler
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
-      when: not slipway_reads
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
     - name: End the run if the rollout continues later
       ansible.builtin.include_tasks: tasks/waits.yml

@@ -38,5 +38,5 @@
       loop_control:
         label: "{{ item.secret }}"
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -60,5 +60,5 @@
       ansible.builtin.debug:
         msg: "{{ __slipway_authority.ca_file }}: serial {{ __slipway_authority.authority.serial }}, until {{ __slipway_authority.authority.not_after }}"
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -19,11 +19,8 @@
   vars:
     slipway_stage: run
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Check the command and the service
       slipway.platform.one_off:
@@ -38,3 +35,6 @@
 
     - name: Run the command
       slipway.platform.one_off:
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

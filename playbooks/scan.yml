@@ -7,19 +7,14 @@
   gather_facts: false
   vars_files: [vars.yml, vars/promotion.yml]
   vars:
+    slipway_stage: scan
     slipway_reads: true
   tasks:
-    - name: Find the environment
-      ansible.builtin.import_tasks: tasks/known.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
-    - name: Read the score.yaml of every service
-      slipway.platform.score_info:
-        services: "{{ slipway_services }}"
-        project_dir: "{{ slipway_project_dir }}"
-        namespace: "{{ slipway_namespace }}"
-        resources: "{{ slipway_resources | default([]) }}"
-        released: "{{ (release_result | default({})).services | default({}) }}"
-      register: __slipway_score
+    - name: Read the services
+      ansible.builtin.import_tasks: tasks/score_of_checkout.yml
 
     - name: Scan the images, and sign the results
       slipway.platform.image_scan:
@@ -38,6 +33,9 @@
         auth_file: "{{ __promotion.auth_file | default(omit, true) }}"
         aws_profile: "{{ slipway.aws.profile }}"
       register: __scan
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
     - name: Check that no service is exploitable or unknown
       ansible.builtin.assert:

@@ -102,7 +102,7 @@
       when: __delivers
       block:
         - name: Save the result of the role
-          ansible.builtin.import_tasks: tasks/end.yml
+          ansible.builtin.import_tasks: tasks/save_results.yml
 
         - name: Ensure the pods that use it
           slipway.platform.own_secret_restart:
@@ -113,8 +113,8 @@
             timeout: "{{ release_timeout | default(omit) }}"
           register: __restart
 
-    - name: Save the secrets and records
-      ansible.builtin.import_tasks: tasks/save.yml
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
     - name: Show the result
       ansible.builtin.debug:

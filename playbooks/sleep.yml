@@ -12,11 +12,8 @@
     slipway_needs: [cluster_result]
     __scheduled: "{{ scheduled | default(false) | string | lower in ['true', 'yes'] }}"
   pre_tasks:
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
-
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/preflight.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Check the options of the sleep
       ansible.builtin.assert:
@@ -60,3 +57,6 @@
     - name: Wake the environment
       ansible.builtin.include_tasks: tasks/waking.yml
       when: __sleep_hours.due | default('') == 'wake'
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

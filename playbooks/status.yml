@@ -9,10 +9,11 @@
   gather_facts: false
   vars_files: [vars.yml, vars/promotion.yml]
   vars:
+    slipway_stage: status
     slipway_reads: true
   tasks:
-    - name: Find the environment
-      ansible.builtin.import_tasks: tasks/known.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Show the status
       slipway.platform.environment_status:
@@ -32,6 +33,9 @@
         asleep: "{{ __slipway_returned.asleep | length > 0 }}"
         clones: "{{ slipway_clone is defined }}"
       register: __status
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
 
     - name: Say that unused data is unknown
       ansible.builtin.debug:

@@ -10,36 +10,11 @@
   vars_files: [vars.yml, vars/teardown.yml]
   module_defaults:
     group/slipway.platform.aws: {region: "{{ slipway.aws.region }}", profile: "{{ slipway.aws.profile }}"}
+  vars:
+    slipway_stage: teardown
   pre_tasks:
-    - name: Check that Slipway created the cluster
-      ansible.builtin.assert:
-        that: cluster_provider in ['kind', 'eks']
-        fail_msg: >-
-          environment {{ slipway_environment }} runs on a cluster that Slipway did not create (cluster_provider is {{ cluster_provider }});
-          nothing was removed
-        quiet: true
-
-    - name: Lock the environment
-      slipway.platform.preflight:
-        environment: "{{ slipway_environment }}"
-        root: "{{ cluster_provider == 'kind' }}"
-        settings: "{{ slipway.run.missing }}"
-        checks: "{{ slipway.run.mistakes }}"
-        inventory: true
-        aws: "{{ (slipway.run.aws | combine({'kubeconfig': ''})) if slipway.on_aws else omit }}"
-        lock: "{{ '/run/slipway/' ~ slipway.local_name ~ '.lock' if cluster_provider == 'kind' else omit }}"
-
-    - name: Check the region
-      ansible.builtin.import_tasks: tasks/region.yml
-      when: cluster_provider == 'eks' and slipway.backups | length > 0
-
-    - name: Take the Lease of the embedded cluster, if it answers
-      slipway.platform.lease:
-        home: "{{ slipway.home }}"
-        purpose: teardown
-        wait: "{{ slipway_lease_wait | default(omit) }}"
-        required: false
-      when: cluster_provider == 'kind' and not ansible_check_mode
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
   tasks:
     - name: Remove the guests of the embedded cluster, or ask before this guest goes
@@ -100,3 +75,6 @@
           the AWS resources of {{ slipway.providers | select('in', ['ecr', 'rds', 'aws']) | join(', ') }} stay: teardown only removes them together with an EKS
           cluster. To remove them, run each role with registry_state, postgres_state, secrets_state or ingress_state: absent
       when: cluster_provider == 'kind' and slipway.on_aws
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

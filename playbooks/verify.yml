@@ -100,6 +100,9 @@
         site: "{{ lookup('slipway.platform.site') }}"
       register: __backup_status
 
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml
+
     - name: Check that nothing failed
       ansible.builtin.assert:
         that:

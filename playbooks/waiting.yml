@@ -6,12 +6,11 @@
   hosts: all
   gather_facts: false
   vars_files: [vars.yml]
+  vars:
+    slipway_stage: waiting
   tasks:
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/inventory.yml
-
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     # An empty list would say that nothing waits.
     - name: Check that the environment is known
@@ -39,3 +38,6 @@
         dest: "{{ path }}"
         mode: "0644"
       when: path is defined
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

@@ -9,11 +9,8 @@
     slipway_stage: wake
     slipway_needs: [cluster_result]
   pre_tasks:
-    - name: Read the results of the roles
-      ansible.builtin.import_tasks: tasks/returned.yml
-
-    - name: Check the inventory
-      ansible.builtin.import_tasks: tasks/preflight.yml
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
 
     - name: Take the Lease
       ansible.builtin.import_tasks: tasks/lease.yml
@@ -23,3 +20,6 @@
     - name: Wake the environment
       ansible.builtin.include_tasks: tasks/waking.yml
       when: __slipway_lease.asleep | default(__slipway_returned.asleep) | length > 0
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

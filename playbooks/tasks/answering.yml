@@ -4,7 +4,7 @@
   tags: observability
   block:
     - name: Save the release
-      ansible.builtin.import_tasks: end.yml
+      ansible.builtin.import_tasks: save_results.yml
 
     - name: Show how to reach the services, which answer now
       ansible.builtin.debug:

@@ -24,4 +24,4 @@
   ansible.builtin.include_tasks: release.yml
 
 - name: Save the results of the roles
-  ansible.builtin.include_tasks: end.yml
+  ansible.builtin.include_tasks: save_results.yml

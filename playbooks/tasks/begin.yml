@@ -1,17 +1,25 @@
 ---
-- name: Begin the run, or go on with it
-  ansible.builtin.include_tasks:
-    file: "{{ __slipway_beginning }}"
-    apply: {tags: always}
-  loop: "{{ __steps | slipway.platform.steps }}"
-  loop_control: {loop_var: __slipway_beginning}
-  vars:
-    __steps:
-      # Only the first stage of a run needs these checks.
-      - look.yml: "{{ __slipway_score is not defined }}"
-      # The cluster did not answer before.
-      - lease.yml: "{{ __slipway_score is defined and __slipway_lease.held | default(none) is false and slipway.run.needs_lease }}"
+# The opening of every play. The row of slipway_stage in _environment/model/stages.py says which of these steps it has.
+- name: Check the inventory
+  ansible.builtin.import_tasks: "{{ 'inventory.yml' | slipway.platform.in_stage(slipway_stage) }}"
 
-- name: Note the start time of the stage
-  ansible.builtin.set_fact:
-    __slipway_stages: "{{ __slipway_stages | default([]) + [{'name': slipway_stage, 'started': now().timestamp()}] }}"
+- name: Check the inventory, and that no setting is missing
+  ansible.builtin.import_tasks: "{{ 'settings.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Check and lock the environment for its removal
+  ansible.builtin.import_tasks: "{{ 'teardown/lock.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Read the results of the roles
+  ansible.builtin.import_tasks: "{{ 'returned.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Check that a page about the environment can be written
+  ansible.builtin.import_tasks: "{{ 'known.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Check inventory and machine
+  ansible.builtin.import_tasks: "{{ 'preflight.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Check everything, take the Lease unless the run only reads, and read the services
+  ansible.builtin.import_tasks: "{{ 'prepare.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Prepare a rollout, but not a person's decision about it
+  ansible.builtin.import_tasks: "{{ 'steering.yml' | slipway.platform.in_stage(slipway_stage) }}"

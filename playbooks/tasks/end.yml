@@ -1,14 +1,16 @@
 ---
+# The ending of every play. The row of slipway_stage in _environment/model/stages.py says which of these steps it has.
 - name: Save the results of the roles
-  slipway.platform.results:
-    directory: "{{ slipway_state_dir }}/results"
-    home: "{{ slipway.home | default(omit, true) }}"
-    values: "{{ dict(__slipway_names | zip(query('ansible.builtin.vars', *__slipway_names))) }}"
-  vars:
-    __slipway_names: "{{ (slipway_results + slipway.server_results) | unique | select('in', query('ansible.builtin.varnames', '_result$')) }}"
-  register: __slipway_ended
+  ansible.builtin.import_tasks: "{{ 'save_results.yml' | slipway.platform.in_stage(slipway_stage) }}"
 
-# Results name the helper images, and a new revision displaces an old one.
-- name: Follow the results with the list of admitted images
-  ansible.builtin.import_tasks: admission.yml
-  when: __slipway_ended is changed # noqa: no-handler
+- name: Record the applied settings
+  ansible.builtin.import_tasks: "{{ 'applied.yml' | slipway.platform.in_stage(slipway_stage) }}"
+
+- name: Save the secrets and records
+  ansible.builtin.import_tasks: "{{ 'save_state.yml' | slipway.platform.in_stage(slipway_stage) }}"
+  when:
+    - not slipway_reads | default(false)
+    - __slipway_first is not defined # site.yml saves after its release
+
+- name: Save the rebuilt environment
+  ansible.builtin.import_tasks: "{{ 'rebuild/finish.yml' | slipway.platform.in_stage(slipway_stage) }}"

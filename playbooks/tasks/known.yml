@@ -1,11 +1,5 @@
 ---
-# The beginning of playbooks that read an environment and write a page about it.
-- name: Check the inventory
-  ansible.builtin.import_tasks: inventory.yml
-
-- name: Read the results of the roles
-  ansible.builtin.import_tasks: returned.yml
-
+# For playbooks that read an environment and write a page about it.
 - name: Check that the cluster is known
   ansible.builtin.assert:
     that: cluster_provider == 'existing' or cluster_provider ~ '_result' in query('ansible.builtin.varnames', '_result$')

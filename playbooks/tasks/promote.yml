@@ -14,7 +14,7 @@
   ansible.builtin.include_tasks: release.yml
 
 - name: Save the result of the role
-  ansible.builtin.import_tasks: end.yml
+  ansible.builtin.import_tasks: save_results.yml
 
 # Others pull by this tag, and it can't move, so only a release that succeeded gets it. The moving tags follow what runs (follow.yml).
 - name: Ensure the tag of the version

@@ -32,7 +32,7 @@
     keep: "{{ __promotion_kept }}"
 
 - name: Save the results of the roles
-  ansible.builtin.import_tasks: end.yml
+  ansible.builtin.import_tasks: save_results.yml
   vars:
     slipway_results:
       [registry_result, kind_result, eks_result, ingress_result, postgres_result, secrets_result, observability_result, charts_result, backup_result]
@@ -42,4 +42,4 @@
 
 # The release may fail after it has used them.
 - name: Save the new secrets
-  ansible.builtin.import_tasks: save.yml
+  ansible.builtin.import_tasks: save_state.yml

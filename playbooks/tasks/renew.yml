@@ -63,7 +63,7 @@
     label: "{{ item.arn | default(item.name) }}"
 
 - name: Save the results of the roles
-  ansible.builtin.import_tasks: end.yml
+  ansible.builtin.import_tasks: save_results.yml
 
 - name: Check that the new certificates are served
   slipway.platform.certificate_expiry_info:
@@ -82,5 +82,5 @@
   loop_control:
     label: "{{ item.name | slipway.platform.printable }}"
 
-- name: Save the secrets and records
-  ansible.builtin.import_tasks: save.yml
+- name: End the stage
+  ansible.builtin.import_tasks: end.yml

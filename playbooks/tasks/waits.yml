@@ -14,7 +14,7 @@
       slipway_next_time: "{{ __waits.next_time }}"
 
 - name: Save the secrets and records
-  ansible.builtin.import_tasks: save.yml
+  ansible.builtin.import_tasks: save_state.yml
   when: slipway_stage != 'rollout'
 
 - name: Stop until the rollout continues

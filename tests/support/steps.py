@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.filter.in_stage import in_stage
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 
 POSSIBLE = {
@@ -24,11 +25,16 @@ POSSIBLE = {
 POSSIBLE["keeping"] = [name for role in ("ingress", "postgres", "servers", "secrets", "charts", "observability") for name in POSSIBLE[role]]
 
 
-def brought_in(path: Path, task: dict) -> list[Path]:
-    """Return the files that a task of the playbook or file of tasks at ``path`` may import or include, in their order."""
+def brought_in(path: Path, task: dict, stage: str = "") -> list[Path]:
+    """Return the files that a task of the playbook or file of tasks at ``path`` may import or include, in their order.
+
+    With ``stage``, leave out the steps of begin.yml and end.yml that it does not have.
+    """
     given = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks")
     if not given:
         return []
+    if step := re.fullmatch(r"\{\{ '(\S+)' \| slipway\.platform\.in_stage\(slipway_stage\) \}\}", str(given)):
+        return [path.parent / (in_stage(step[1], stage) if stage else step[1])]
     folder, variable, _ = (given if isinstance(given, str) else given["file"]).partition("{{")
     if not variable:
         return [path.parent / folder]

@@ -13,8 +13,6 @@
         store: "{{ slipway.store | combine({'kubeconfig': __teardown_kubeconfig} if cluster_provider == 'eks' else {}) }}"
         scope: "{{ __slipway_scope }}"
         released: "{{ (release_result | default({})).services | default({}) }}"
-      vars:
-        slipway_stage: teardown
       when: registry_result is defined
   rescue:
     - name: Show that soaks may go on

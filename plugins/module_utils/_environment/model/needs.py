@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import Stage, stage
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.guest import BORROWED
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
@@ -36,18 +37,6 @@ Nothing needs the roles of ``SERVERS``, because each runs only if a service asks
 _OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "release"}, "deploy": set(TAKES) - {"release", "backup"}}
 """The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
 
-_BESIDES = {
-    "authority": ("registry", "kind", "ingress", "postgres", "secrets", "release"),
-    "certificates": ("registry", "ingress", "postgres"),
-    "guests": ("ingress",),
-    "promote": ("release",),
-    "render": ("release",),
-    "secret": ("secrets",),
-}
-"""The roles of playbooks other than site.yml, by their stage."""
-
-_ON_NODES = ("certificates", "authority")
-_WRITE_TREES = ("deploy", "promote")
 _BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVERS}
 
 
@@ -72,6 +61,10 @@ class Run:
     resumes: bool = False
 
     @property
+    def row(self) -> Stage:
+        return stage(self.stage)
+
+    @property
     def roles(self) -> list[str]:
         """The roles of site.yml in this run."""
         if self.needs is not None:
@@ -94,7 +87,7 @@ class Run:
             "observability": settings.profile != "off",
             "backup": bool(settings.slipway_backups),
         }
-        return [role for role in (*self.roles, *_BESIDES.get(self.stage, ())) if used.get(role)]
+        return [role for role in (*self.roles, *self.row.roles) if used.get(role)]
 
     @property
     def builds(self) -> bool:
@@ -104,7 +97,7 @@ class Run:
     def on_this_machine(self, settings: Settings) -> bool:
         """Whether the run builds images, or works on the containers of an embedded cluster. Only that needs root, Linux and the machine's lock."""
         mounts = "backup" in self.roles and bool(settings.slipway_backups) and self.stage != "deploy"
-        on_nodes = settings.runs_cluster and ("kind" in self.roles or self.stage in _ON_NODES)
+        on_nodes = settings.runs_cluster and ("kind" in self.roles or self.row.on_nodes)
         return self.builds or on_nodes or (settings.cluster_provider == "kind" and mounts)
 
     @property
@@ -114,9 +107,12 @@ class Run:
 
     def needs_lease(self, settings: Settings) -> bool:
         """Whether the stage can't begin without the Lease. Earlier stages may create or repair the cluster, and one that pulls may be out of reach."""
-        return (
-            self.uses_cluster and self.stage not in ("build", "provision", "rebuild") and not (settings.slipway_tree.get("path") and self.stage in _WRITE_TREES)
-        )
+        pulled = settings.slipway_tree.get("path") and self.row.writes_tree
+        return self.uses_cluster and not self.row.makes_cluster and not pulled
+
+    def must_save(self, environment: Environment) -> bool:
+        """Whether the run fails if it can't save the state. A cluster that pulls its state may be out of reach."""
+        return self.row.unsaved == "fails" or (self.row.unsaved == "fails unless pulled" and not environment.tree)
 
     def observes_last(self, environment: Environment) -> bool:
         """Whether observability comes after the release, so that the services answer minutes sooner.

@@ -7,23 +7,13 @@ from __future__ import annotations
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 
 WAKES, GOES_ON, STOPS = "wakes", "goes on", "stops"
-_BY_STAGE = {
-    **dict.fromkeys(("sleep", "wake", "drain", "failover"), GOES_ON),
-    # Schedules run these all night. No rollout sleeps, and certificates.yml wakes the environment itself if it has something to renew.
-    **dict.fromkeys(("rollout", "certificates"), GOES_ON),
-    # It wakes the environment around its release, so that the version which it removes never starts.
-    "rollback": GOES_ON,
-    # These need the services or the databases, but take no Lease.
-    **dict.fromkeys(("run", "dump"), STOPS),
-    "drill": WAKES,
-}
 _PULLERS = {"flux": ("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "flux-system"), "argocd": ("argoproj.io/v1alpha1", "Application", "argocd")}
 
 
 def meeting(run: Run) -> str:
     """Decide what a run does with a sleeping environment. It wakes it, unless it needs nothing that sleeps, or may change nothing."""
-    if run.stage in _BY_STAGE:
-        wanted = _BY_STAGE[run.stage]
+    if run.row.asleep:
+        wanted: str = run.row.asleep
     elif run.reads or (run.needs is None and not run.uses_cluster):
         wanted = GOES_ON
     else:

@@ -87,6 +87,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "builds": run.builds,
         "uses_cluster": run.uses_cluster,
         "needs_lease": run.needs_lease(settings),
+        "must_save": run.must_save(environment),
         "asleep": sleep.meeting(run),
         "purpose": state_backend.purpose(run),
         "observes_last": run.observes_last(environment),

@@ -5,9 +5,7 @@
 from __future__ import annotations
 
 import random
-import re
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 from typing import Any
 from unittest.mock import Mock
 
@@ -20,7 +18,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, asleep, expression
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import timetable
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.setting import Setting, mistakes
-from support.tree import CHECKOUT
 
 OFFICE = {"allowed": True, "awake": {"days": ["mon-fri"], "from": "07:00", "to": 19 * 60, "zone": "Europe/Berlin"}}
 MONDAY, HOUR = datetime(2026, 11, 29, 23, tzinfo=UTC), timedelta(hours=1)  # midnight in Berlin
@@ -92,17 +89,6 @@ def test_a_mistake_in_the_setting_is_named(value: dict[str, Any], said: str) -> 
 )
 def test_each_run_wakes_the_environment_or_says_that_it_sleeps(run: Run, wanted: str) -> None:
     assert sleep.meeting(run) == wanted
-
-
-def reads_results(path: Path) -> bool:
-    named = re.findall(r"(?:(?:import|include)_(?:tasks|playbook):|file:| -) ([\w/.]+\.yml)", path.read_text())
-    return path.name == "returned.yml" or any(reads_results(path.parent / name) for name in named if (path.parent / name).exists())
-
-
-def test_every_playbook_learns_of_the_sleep() -> None:
-    """returned.yml says that the environment sleeps, and lease.yml wakes it. begin.yml has both."""
-    outside = {path.stem for path in (CHECKOUT / "playbooks").glob("*.yml") if not reads_results(path)}
-    assert outside <= {"access", "attest", "new", "vars"}, "import tasks/begin.yml, or tasks/returned.yml if the playbook only reads"
 
 
 def test_the_nights_do_not_age_a_backup() -> None:

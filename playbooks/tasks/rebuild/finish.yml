@@ -1,0 +1,4 @@
+---
+- name: Save the rebuilt environment
+  slipway.platform.backup_rebuild:
+    step: finish

@@ -1,0 +1,10 @@
+---
+# For end.yml, and for a run that may stop before it. The caller may set __save_point, or __save_before.
+- name: Ensure the secrets, records and images are saved
+  slipway.platform.backup_state:
+    site: "{{ lookup('slipway.platform.site') }}"
+    home: "{{ slipway.home }}"
+    point: "{{ __save_point | default('') }}"
+    before: "{{ __save_before | default('') }}"
+    required: "{{ slipway.run.must_save }}"
+  when: slipway_backups is defined and slipway.backups | length > 0 and 'backup' not in ansible_skip_tags

@@ -1,0 +1,10 @@
+---
+# For playbooks that release nothing. score.yml also knows the promoted services, the domain and the gateway.
+- name: Read the score.yaml of every service
+  slipway.platform.score_info:
+    services: "{{ slipway_services }}"
+    project_dir: "{{ slipway_project_dir }}"
+    namespace: "{{ slipway_namespace }}"
+    resources: "{{ slipway_resources | default([]) }}"
+    released: "{{ (release_result | default({})).services | default({}) }}"
+  register: __slipway_score

@@ -1,0 +1,183 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every play has the one opening and the one ending, and does not go around them."""
+
+from __future__ import annotations
+
+import itertools
+import re
+from collections.abc import Iterator
+from copy import deepcopy
+from pathlib import Path
+from typing import Any, get_args
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES, Ending, Opening
+from support.environments import Environment
+from support.steps import brought_in
+from support.tree import CHECKOUT, load_yaml
+
+Task = dict[str, Any]
+
+PLAYBOOKS = CHECKOUT / "playbooks"
+TABLE = "STAGES of _environment/model/stages.py"
+BEGIN, END, RESULTS = "begin.yml", "end.yml", "save_results.yml"
+FILES = [path for path in sorted(PLAYBOOKS.glob("*.yml")) if path.name != "vars.yml"]
+PLAYS = [(path, play) for path in FILES for play in load_yaml(path) if "hosts" in play]
+WITHOUT_ENVIRONMENT = {"Sign a statement for the audit", "Write a new project", "Finish the failover"}
+KEEP_NO_RESULT = {"render", "rollout", "teardown"}
+"""Their roles leave no result that a later run could use."""
+BEFORE_ANY_CHANGE = {
+    "Stop if there is nothing to do",
+    "Stop if there is nothing to change",
+    "Stop if the environment sleeps, since it then has no rollout",
+}
+"""Tasks that may end a play without saving."""
+OWN_STEPS = {f"{name}.yml" for name in (*get_args(Opening), *get_args(Ending), "look")} - {RESULTS}
+OWN_MODULES = {"preflight", "results", "results_info", "backup_state"}
+READERS = re.compile(r"\w+_info|\w+_status|summary|aws_estimate|preflight|external_dns_records|promotion_waiting")
+
+
+def module(task: Task) -> str:
+    """Return the name of the task's module or role; empty for Ansible's own, such as debug."""
+    if role := task.get("ansible.builtin.import_role") or task.get("ansible.builtin.include_role"):
+        return f"role {role['name']}"
+    return next((key.rpartition(".")[2] for key in task if key.startswith(("slipway.", "kubernetes.", "amazon."))), "")
+
+
+def flat(tasks: list[Task]) -> Iterator[Task]:
+    for task in tasks:
+        if "block" in task:
+            yield from flat([*task["block"], *task.get("rescue", ()), *task.get("always", ())])
+        else:
+            yield task
+
+
+def own_tasks(play: Task) -> list[Task]:
+    return list(flat([task for part in ("pre_tasks", "tasks", "post_tasks") for task in play.get(part, ())]))
+
+
+def steps(path: Path, tasks: list[Task], stage: str, closed: tuple[str, ...] = ()) -> Iterator[tuple[str, Task]]:
+    """Yield the files and the modules that the tasks may reach, in order. Stay out of the ``closed`` files."""
+    for task in flat(tasks):
+        files = brought_in(path, task, stage)
+        if not files:
+            yield "end_play" if task.get("ansible.builtin.meta") == "end_play" else module(task), task
+        for file in files:
+            yield file.name, task
+            if file.name not in closed:
+                yield from steps(file, load_yaml(file), stage, closed)
+
+
+def reached(stage: str) -> set[str]:
+    [(path, play)] = [(path, play) for path, play in PLAYS if play.get("vars", {}).get("slipway_stage") == stage]
+    return {name for name, _ in steps(path, own_tasks(play), stage) if name}
+
+
+def faults(path: Path, play: Task) -> Iterator[str]:
+    stage = play.get("vars", {}).get("slipway_stage")
+    if stage not in STAGES:
+        yield f"set slipway_stage in the play's vars, and give it a row in {TABLE}"
+        return
+    found = [(name, task) for name, task in steps(path, own_tasks(play), stage, (BEGIN, END)) if name]
+    names = [name for name, _ in found]
+    if next((name for name in names if name != "end_play"), "") != BEGIN:
+        yield f"import tasks/{BEGIN} before any module"
+    elif END not in names:
+        yield f"import tasks/{END} after the last change; the row in {TABLE} says what it saves"
+    elif STAGES[stage].ending:
+        yield from _unsaved(found[names.index(BEGIN) :])
+    yield from _own_ways(path, play)
+    yield from _forgotten_results(path, play, stage)
+
+
+def _unsaved(found: list[tuple[str, Task]]) -> Iterator[str]:
+    last = max(index for index, (name, _) in enumerate(found) if name == END)
+    for name, task in found[last:]:
+        harmless = name.endswith(".yml") or name in ("end_play", "backup_state") or READERS.fullmatch(name)
+        if not harmless and task.get("changed_when") is not False:  # such a task writes only a report
+            yield f"move «{task['name']}» before tasks/{END}, which must save its change"
+    for (before, _), (name, task) in itertools.pairwise(found[:last]):
+        if name == "end_play" and before not in (END, "backup_state") and task["name"] not in BEFORE_ANY_CHANGE:
+            yield f"import tasks/{END} before «{task['name']}», or add it to BEFORE_ANY_CHANGE"
+
+
+def _own_ways(path: Path, play: Task) -> Iterator[str]:
+    for task in own_tasks(play):
+        files = {str(file.relative_to(PLAYBOOKS / "tasks")) for file in brought_in(path, task)}
+        if files & OWN_STEPS or module(task) in OWN_MODULES:
+            yield f"remove «{task['name']}», and name its step in the row in {TABLE}"
+
+
+def _forgotten_results(path: Path, play: Task, stage: str) -> Iterator[str]:
+    names = [name for name, _ in steps(path, own_tasks(play), stage)]
+    roles = [index for index, name in enumerate(names) if name.startswith("role ")]
+    if not roles or stage in KEEP_NO_RESULT:
+        return
+    if "slipway_results" not in play["vars"] or RESULTS not in names[roles[-1] :]:
+        yield f"list the results of its roles in slipway_results, and add save_results to its ending in {TABLE}"
+
+
+def test_every_play_has_the_opening_and_the_ending() -> None:
+    plays = [(path, play) for path, play in PLAYS if play["name"] not in WITHOUT_ENVIRONMENT]
+    found = [f"playbooks/{path.name}: {fault}" for path, play in plays for fault in faults(path, play)]
+    assert not found, "\n".join(found)
+    assert sorted(play["vars"]["slipway_stage"] for _, play in plays) == sorted(STAGES), "each row has one play"
+
+
+@pytest.mark.parametrize(
+    ("at", "task", "fix"),
+    [
+        (0, None, "import tasks/begin.yml"),
+        (-1, None, "import tasks/end.yml"),
+        (0, {"slipway.platform.lease": {}}, "import tasks/begin.yml before any module"),
+        (99, {"slipway.platform.k8s_apply": {}}, "move «New» before tasks/end.yml"),
+        (-1, {"ansible.builtin.meta": "end_play"}, "import tasks/end.yml before «New»"),
+        (1, {"ansible.builtin.import_tasks": "tasks/returned.yml"}, "remove «New»"),
+        (1, {"slipway.platform.backup_state": {}}, "remove «New»"),
+        (1, {"ansible.builtin.import_tasks": "tasks/postgres.yml"}, "list the results of its roles"),
+    ],
+)
+def test_a_play_that_goes_its_own_way_is_told_the_fix(at: int, task: Task | None, fix: str) -> None:
+    path = PLAYBOOKS / "rotate.yml"
+    [play] = deepcopy(load_yaml(path))
+    tasks = own_tasks(play)
+    if task:
+        tasks.insert(at, {"name": "New", **task})
+    else:
+        del tasks[at]
+    [fault] = faults(path, {"vars": play["vars"], "tasks": tasks})
+    assert fault.startswith(fix)
+
+
+@pytest.mark.parametrize(("file", "known", "part"), [(BEGIN, Opening, "opening"), (END, Ending, "ending")])
+def test_the_table_names_the_steps_in_the_order_in_which_they_run(file: str, known: Any, part: str) -> None:
+    order = re.findall(r"'(\S+)\.yml' \|", (PLAYBOOKS / "tasks" / file).read_text())
+    assert order == list(get_args(known))
+    for name, row in STAGES.items():
+        assert list(getattr(row, part)) == sorted(getattr(row, part), key=order.index), name
+
+
+def test_every_play_learns_of_the_sleep() -> None:
+    """returned.yml says that the environment sleeps, and lease.yml wakes it. A failover goes on with a rebuild."""
+    outside = {stage for stage in STAGES if "returned.yml" not in reached(stage)}
+    assert outside <= {"access", "failover"}, f"add returned or prepare to the opening in {TABLE}"
+
+
+def test_a_verb_that_only_reads_takes_no_lease_and_saves_nothing() -> None:
+    reading = {play.playbook for verb in VERBS.values() for play in verb.plays if play.reads}
+    assert reading
+    for stage in reading:
+        modules = [name for name in reached(stage) if not name.endswith(".yml")]
+        assert [name for name in modules if not READERS.fullmatch(name)] == [], stage
+
+
+@pytest.mark.parametrize(
+    ("stage", "applies", "pulls"),
+    [("backup", True, True), ("deploy", True, False), ("teardown", True, False)]
+    + [(stage, False, False) for stage in ("promote", "rollback", "rollout", "guests")],
+)
+def test_a_store_that_is_away_fails_only_some_runs(stage: str, applies: bool, pulls: bool) -> None:
+    runs = [Environment("local", slipway_stage=stage, slipway_tree=tree) for tree in ({}, {"path": "config"})]
+    assert [run.of("slipway.run.must_save") for run in runs] == [applies, pulls]
