@@ -7,7 +7,6 @@ from __future__ import annotations
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 
 WAKES, GOES_ON, STOPS = "wakes", "goes on", "stops"
-_PULLERS = {"flux": ("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "flux-system"), "argocd": ("argoproj.io/v1alpha1", "Application", "argocd")}
 
 
 def meeting(run: Run) -> str:

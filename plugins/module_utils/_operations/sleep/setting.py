@@ -52,14 +52,6 @@ class Setting:
         return len(times.days) * ((times.end - times.start) % 1440 or 1440) / 60 if isinstance(times, Weekly) else _USUAL_HOURS
 
 
-def mistakes(value: Mapping[str, Any]) -> list[str]:
-    try:
-        Setting.read(value)
-    except InvalidInput as error:
-        return [error.message]
-    return []
-
-
 def _hours(given: object) -> Window:
     # Here, since every task reads the settings, and only few of them have hours.
     from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import schema, windows

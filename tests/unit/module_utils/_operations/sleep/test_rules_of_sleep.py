@@ -11,13 +11,14 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import covered, stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import refusal
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import sleep
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import ASLEEP, WAKING, Night
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, asleep, expression
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep import timetable
-from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.setting import Setting, mistakes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.setting import Setting
 
 OFFICE = {"allowed": True, "awake": {"days": ["mon-fri"], "from": "07:00", "to": 19 * 60, "zone": "Europe/Berlin"}}
 MONDAY, HOUR = datetime(2026, 11, 29, 23, tzinfo=UTC), timedelta(hours=1)  # midnight in Berlin
@@ -67,7 +68,7 @@ def test_without_hours_the_schedule_leaves_it_to_people() -> None:
     ],
 )
 def test_a_mistake_in_the_setting_is_named(value: dict[str, Any], said: str) -> None:
-    (found,) = mistakes(value)
+    (found,) = refusal(Setting.read, value)
     assert said in found
 
 
