@@ -13,6 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -85,38 +86,31 @@ def use(
     before = _read_state(psql)
     if before == Used(request.wanted, True) or check_mode:
         return _result(before, Used(request.wanted, True))
-    ends = clock() + request.seconds
-    if before.file != request.wanted:
-        _deliver(request, client, psql, lambda: clock() >= ends, sleep, progress)
+    pod, ends = request.pod, clock() + request.seconds
+
+    def wait_for(reached: Callable[[Used], bool], why: str) -> Used:
+        for _ in Clock(clock, sleep).poll(ends - clock(), PAUSE_SECONDS):
+            if reached(used := _read_state(psql)):
+                return used
+        raise NotReady(why)
+
+    if before.file != request.wanted:  # a change to the pod makes the kubelet copy the file
+        client.merge(POD, pod.namespace, pod.name, {"metadata": {"annotations": {ANNOTATION: request.wanted[:16]}}})
+        progress(Passing(f"{pod.name}: waiting for the kubelet to copy the new certificate"))
+        late = f"{FILE} in pod {pod.namespace}/{pod.name} is not the wanted certificate"
+        wait_for(lambda used: used.file == request.wanted, f"{late}; check the Secret that the pod mounts")
     psql(_RELOAD)
-    progress(f"{request.pod.name}: reloading its certificate")
-    while not (now := _read_state(psql)).loaded:
-        _fail_if(clock() >= ends, f"{request.pod.name} does not reload its files; see its log")
-        sleep(PAUSE_SECONDS)
-    refused = [line for line in client.log(request.pod.namespace, request.pod.name, request.pod.container, lines=5) if _KEPT in line]
-    advice = "check whether certificate and key belong together"
-    _fail_if(bool(refused), f"{request.pod.name} keeps its old certificate: {' '.join(refused)}; {advice}")
+    progress(f"{pod.name}: reloading its certificate")
+    now = wait_for(lambda used: used.loaded, f"{pod.name} does not reload its files; see its log")
+    if refused := [line for line in client.log(pod.namespace, pod.name, pod.container, lines=5) if _KEPT in line]:
+        advice = "check whether certificate and key belong together"
+        raise NotReady(f"{pod.name} keeps its old certificate: {' '.join(refused)}; {advice}")
     return _result(before, now)
-
-
-def _deliver(request: Request, client: Client, psql: Psql, late: Callable[[], bool], sleep: Callable[[float], None], progress: Callable[[str], object]) -> None:
-    """Make the kubelet copy the wanted file into the pod, and wait for it."""
-    pod = request.pod
-    client.merge(POD, pod.namespace, pod.name, {"metadata": {"annotations": {ANNOTATION: request.wanted[:16]}}})
-    progress(Passing(f"{pod.name}: waiting for the kubelet to copy the new certificate"))
-    while _read_state(psql).file != request.wanted:
-        _fail_if(late(), f"{FILE} in pod {pod.namespace}/{pod.name} is not the wanted certificate; check the Secret that the pod mounts")
-        sleep(PAUSE_SECONDS)
 
 
 def _read_state(psql: Psql) -> Used:
     file, _, loaded = psql(_LOOK).strip().partition("|")
     return Used(file, loaded == "t")
-
-
-def _fail_if(failed: bool, why: str) -> None:
-    if failed:
-        raise NotReady(why)
 
 
 def _result(before: Used, after: Used) -> Result:
