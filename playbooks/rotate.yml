@@ -15,7 +15,7 @@
       ansible.builtin.import_tasks: tasks/begin.yml
 
   tasks:
-    - name: Check that Vault can take the new passwords
+    - name: Check that the secret store can take the new passwords
       ansible.builtin.import_tasks: tasks/bindings.yml
 
     - name: Rotate the passwords
@@ -28,7 +28,7 @@
         services: "{{ [service] if service is defined else [] }}"
       register: __slipway_rotation
 
-    - name: Give Vault the new passwords
+    - name: Give the secret store the new passwords
       ansible.builtin.import_tasks: tasks/bindings.yml
 
     - name: Show the logins in use

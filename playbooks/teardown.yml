@@ -54,9 +54,9 @@
         kind_kubectl: "{{ slipway_state_dir }}/bin/kubectl"
       when: slipway.runs_cluster
 
-    - name: Remove or keep the secrets in Vault
-      ansible.builtin.include_tasks: tasks/teardown/vault.yml
-      when: cluster_provider == 'kind' and secrets_provider == 'vault'
+    - name: Remove or keep the secrets on their server
+      ansible.builtin.include_tasks: tasks/teardown/mirrored.yml
+      when: cluster_provider == 'kind' and slipway.secret_provider.mirrored
 
     - name: Remove the local files of the environment
       ansible.builtin.file:

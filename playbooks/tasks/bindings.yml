@@ -7,4 +7,4 @@
     default_path: "{{ slipway.secret_store.prefix }}"
     store_namespace: "{{ slipway.namespaces.store }}"
     set: ""
-  when: secrets_provider == 'vault'
+  when: slipway.secret_provider.mirrored

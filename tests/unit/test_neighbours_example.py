@@ -8,7 +8,7 @@ import json
 import re
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import secrets
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
@@ -60,7 +60,7 @@ def changed(**given) -> Environment:
 )
 def test_a_slip_is_named_with_its_correction(given, told):
     found = changed(**given)
-    said = [*secrets.mistakes(found), *charts.conflicts(found), *velero.conflicts(found), *dns.conflicts(found), *gateway.conflicts(found)]
+    said = [*secrets.conflicts(found), *charts.conflicts(found), *velero.conflicts(found), *dns.conflicts(found), *gateway.conflicts(found)]
     assert [told in each for each in said] == [True], said
 
 

@@ -115,11 +115,11 @@
     secrets_cluster: "{{ eks_name }}"
     secrets_operator_namespace: "{{ slipway.namespaces.operator }}"
     secrets_recovery_days: "{{ 0 if __teardown_purge else 30 }}"
-  when: secrets_provider != 'vault'
+  when: not slipway.secret_provider.mirrored
 
-- name: Remove or keep the secrets in Vault
-  ansible.builtin.include_tasks: vault.yml
-  when: secrets_provider == 'vault'
+- name: Remove or keep the secrets on their server
+  ansible.builtin.include_tasks: mirrored.yml
+  when: slipway.secret_provider.mirrored
 
 - name: Remove the access to the backups
   ansible.builtin.include_role:

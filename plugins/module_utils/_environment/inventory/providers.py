@@ -7,6 +7,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh.declaration import MESHES
 
@@ -25,15 +27,16 @@ CHOICES: Choices = {
 
 _ON_AWS: Choices = {
     **{"cluster_provider": ("eks",), "registry_provider": ("ecr",), "postgres_provider": ("rds",)},
-    **{"secrets_provider": ("aws",), "ingress_provider": ("aws",)},
+    **{"secrets_provider": secrets.needing("aws_account_id"), "ingress_provider": ("aws",)},
 }
+_OPERATOR: Choices = {"secrets_provider": tuple(name for name, row in stores.PROVIDERS.items() if row.operator)}
 _TRAEFIK: Choices = {"ingress_provider": ("local",)}
 
 # Each row that matches must hold.
 _NEEDS: Mapping[str, Choices] = {
     r"kind_\w+": {"cluster_provider": ("kind",)},
     r"eks_(?!name\Z)\w+": {"cluster_provider": ("eks",)},
-    r"eks_name": {"cluster_provider": ("eks",), "secrets_provider": ("aws",)},
+    r"eks_name": {"cluster_provider": ("eks",), "secrets_provider": secrets.needing("eks_name")},
     r"eks_nodegroups": {"eks_nodes": ("managed",)},
     r"cluster_kubeconfig|observability_namespace": {"cluster_provider": ("existing",)},
     r"aws_(account_id|tags)": _ON_AWS,
@@ -44,8 +47,8 @@ _NEEDS: Mapping[str, Choices] = {
     r"postgres_(storage|storage_class|memory_mib|max_connections|scrape_namespaces|upgrade_timeout|backup_hours)": {"postgres_provider": ("local",)},
     r"aws_network|postgres_(instance_class|\w+_gib|multi_az|kms_key|backup_(?!hours\Z)\w+|maintenance_window|deletion_protection|log_\w+"
     r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data|name|snapshot)": {"postgres_provider": ("rds",)},
-    r"secrets_vault": {"secrets_provider": ("vault",)},
-    r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": {"secrets_provider": ("aws",)},
+    **{variable: {"secrets_provider": (name,)} for name, variable in secrets.VARIABLES.items()},
+    r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": _OPERATOR,
     r"ingress_(aws|balancers)": {"ingress_provider": ("aws",)},
     r"ingress_gateway": {"ingress_provider": ("existing",)},
     r"ingress_https?_port": {**_TRAEFIK, "cluster_provider": ("kind",)},

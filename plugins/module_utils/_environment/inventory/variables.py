@@ -57,7 +57,6 @@ _COMMON: Variables = {
 _INNER: Mapping[str, Option] = {
     "eks_nodegroups": {"like": "_infra.aws.eks.options.EKS_NODEGROUP.nodegroups"},
     "eks_addons": {"like": "_infra.aws.eks.options.EKS_ADDON.addons", "more": {"policies": TEXTS, "service_account": TEXT}},
-    "secrets_vault": {"like": "_clients.vault.settings.VARIABLE"},
     "release_settings": {"like": "_delivery.score.options.SCORE_RENDER.settings"},
 }
 
@@ -90,9 +89,10 @@ class Catalogue:
         declared = {name: option for each in inputs.values() for name, option in each.items()}
         features = (Feature(_COMMON, _INNER), *FEATURES)
         inner = {name: option for feature in features for name, option in feature.inputs.items()}
-        options = {name: option | inner.get(name, {}) for name, option in declared.items()}
+        options = dict(declared)
         for name, default in DEFAULTS.items():
             options.setdefault(name, {"type": _TYPES[type(default)], **({"default": default} if default else {})})
+        options |= {name: options[name] | option for name, option in inner.items()}
         for name, (text, option) in (each for feature in features for each in feature.variables.items()):
             options[name] = {**options.get(name, {}), "description": text, **option}
         given = {name for role in inputs for name in _set_in(collection / f"playbooks/tasks/{role}.yml")}

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
@@ -24,8 +25,7 @@ _NEEDED_BY = {
     ("registry_provider", "existing"): ("registry_host", "registry_auth_file", "registry_pull_secret_file"),
     ("registry_provider", "ecr"): _ACCOUNT,
     ("postgres_provider", "rds"): _ACCOUNT,
-    ("secrets_provider", "aws"): (*_ACCOUNT, "eks_name"),
-    ("secrets_provider", "vault"): ("secrets_vault",),
+    **{("secrets_provider", name): needs for name, needs in secrets.NEEDS.items()},
     ("ingress_provider", "aws"): (*_ACCOUNT, "ingress_aws"),
     ("ingress_provider", "existing"): ("ingress_gateway",),
 }

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
@@ -260,7 +261,7 @@ class Environment:
         settings = self.settings
         if settings.cluster_provider != "existing" and not settings.shares_cluster:
             return []
-        used = {"backup": settings.slipway_backups, "operator": settings.secrets_provider == "aws"}
+        used = {"backup": settings.slipway_backups, "operator": stores.provider(settings.secrets_provider).operator}
         parts = [*([] if settings.has_gateway else ["ingress"]), "postgres", *self.servers, *(part for part, reason in used.items() if reason)]
         charts = [item.get("namespace") or self.namespaces["charts"] for item in settings.chart_items]
         names = [settings.slipway_namespace, *map(self.namespaces.__getitem__, parts), *charts, *settings.observability_more_namespaces]

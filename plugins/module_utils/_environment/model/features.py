@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import declaration as admission
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import declaration as flagger
@@ -38,4 +39,5 @@ FEATURES = (
     promotion.FEATURE,
     scan.FEATURE,
     costs.FEATURE,
+    secrets.FEATURE,
 )

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, fields
 from pathlib import PurePath
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 
@@ -19,7 +20,7 @@ PROVIDERS: Mapping[str, tuple[str, ...]] = {
     "cluster_provider": ("kind", "eks", "existing"),
     "registry_provider": ("local", "ecr", "existing"),
     "postgres_provider": ("local", "rds"),
-    "secrets_provider": ("local", "aws", "vault"),
+    "secrets_provider": tuple(stores.PROVIDERS),
     "ingress_provider": ("local", "aws", "openshift", "existing"),
 }
 
@@ -87,7 +88,6 @@ class Settings:
     ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
     ingress_acme: Mapping[str, Any] = field(default_factory=dict)
-    secrets_vault: Mapping[str, Any] = field(default_factory=dict)
     postgres_name: str = ""
     postgres_backup_days: int = 7
     release_settings: Mapping[str, Any] = field(default_factory=dict)

@@ -10,8 +10,9 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, closing, guests, machine, secrets, sleep, state_backend, steps
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, closing, guests, machine, sleep, state_backend, steps
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
@@ -78,7 +79,6 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
     mistakes += machine.mistakes(settings, run, platform.machine())
     mistakes += (mistake for feature in FEATURES for mistake in feature.conflicts(environment))
     mistakes += guests.mistakes(environment)
-    mistakes += secrets.mistakes(environment)
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
     return {
         "roles": list(TAKES),
@@ -135,7 +135,6 @@ def _resources(environment: Environment) -> dict[str, Any]:
         "shares_volumes": environment.shares_volumes,
         "providing": environment.providing,
         "bindings": environment.bindings,
-        "secret_store": secrets.view(environment),
     }
 
 

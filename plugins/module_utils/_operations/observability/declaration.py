@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, Option, SettingsLike
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
@@ -52,8 +53,8 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
         yield f"observability_prometheus runs in the namespace {_namespace(settings)}, which Slipway needs for itself: set observability_namespace"
     given = [item.get("name") for item in settings.slipway_secrets if isinstance(item, Mapping) and (item.get("own") or item.get("file"))]
     for setting, name in ((setting, each.get("secret")) for setting, each in _servers(settings).items()):
-        if name and settings.secrets_provider == "aws":
-            yield f"{setting}.secret can't be read from AWS Secrets Manager: write secret_file, a private file with its value"
+        if name and (store := stores.provider(settings.secrets_provider)).operator:
+            yield f"{setting}.secret can't be read from {store.title}: write secret_file, a private file with its value"
         elif name and name not in given:  # not quoted, since it may be the password itself
             yield f"{setting}.secret names no secret with a value of yours: add {{name: <that name>, own: true}} to slipway_secrets"
 

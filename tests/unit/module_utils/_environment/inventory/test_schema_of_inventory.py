@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.validator import deviations
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import names, providers
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OWN, STRICT
@@ -61,6 +62,7 @@ def test_every_variable_is_described_and_read() -> None:
     read |= set(re.findall(r"\w+", "".join(path.read_text() for path in (CORE / "_environment/model").glob("*.py") if path.name != "settings.py")))
     for path in CORE.rglob("declaration.py"):  # the code above its tables
         read |= set(re.findall(r"\w+", re.split(r"(?m)^(?:_VARIABLES|_INPUTS|FEATURE)", path.read_text())[0]))
+    read |= set(secrets.FEATURE.reads)  # its view computes their names
     assert not set(CATALOGUE.names) - read - {STRICT, OWN}, "nothing reads these"
     assert not [name for name in CATALOGUE.names if not CATALOGUE.option(name).get("description")], "describe them in the feature's declaration.py"
 
@@ -77,7 +79,7 @@ def test_the_login_has_the_keys_that_the_environment_takes() -> None:
 
 def test_an_input_for_one_provider_is_known_as_such() -> None:
     for name in CATALOGUE.names:
-        said = re.search(r"(?:, for|Required for) V\((\w+)\)\.", str(CATALOGUE.options[name]["description"]))
+        said = re.search(r"(?:, for|Required for) V\((\w+)\)\.", str(CATALOGUE.option(name)["description"]))
         if said and name not in ("registry_state", "postgres_state", "ingress_state", "secrets_state"):
             assert list(providers.needs(name)), f"{name} is for {said[1]}: add it to _environment/inventory/providers.py"
 

@@ -1,6 +1,6 @@
 ---
-# The Vault is the team's, and outlives the environment. The next site.yml finds the values there.
-- name: Remove the secrets from Vault
+# A server such as Vault is the team's, and outlives the environment. The next site.yml finds the values there.
+- name: Remove the secrets from their server
   ansible.builtin.include_role:
     name: slipway.platform.secrets
     apply: {tags: secrets}
@@ -12,7 +12,9 @@
     secrets_recovery_days: 0
   when: __teardown_purge
 
-- name: Show what stays in Vault
+- name: Show what stays on the secrets' server
   ansible.builtin.debug:
-    msg: "the secrets of {{ slipway_environment }} stay in Vault at {{ secrets_vault.address }}; -e slipway_purge=true deletes them"
+    msg: >-
+      the secrets of {{ slipway_environment }} stay in {{ slipway.secret_provider.title }} at
+      {{ slipway.secret_store.settings.address }}; -e slipway_purge=true deletes them
   when: not __teardown_purge
