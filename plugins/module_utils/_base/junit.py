@@ -31,15 +31,11 @@ def totals(cases: Sequence[Case]) -> dict[str, str]:
     return {"tests": str(len(cases))} | {total: str(outcomes.count(each)) for total, each in _COUNTED.items()}
 
 
-def text(root: Attributes, suites: Sequence[tuple[Attributes, Sequence[Case]]], like_etree: bool = False) -> str:
-    """Return the file's content. ``like_etree``: spell the declaration and quotes as ElementTree does."""
-
+def text(root: Attributes, suites: Sequence[tuple[Attributes, Sequence[Case]]]) -> str:
     def opening(tag: str, attributes: Attributes) -> str:
-        quotes = {'"': "&quot;"} if like_etree else {}
-        return f"<{tag}" + "".join(f" {name}={quoteattr(value, quotes)}" for name, value in attributes.items())
+        return f"<{tag}" + "".join(f" {name}={quoteattr(value)}" for name, value in attributes.items())
 
-    declared = "version='1.0' encoding='utf-8'" if like_etree else 'version="1.0" encoding="UTF-8"'
-    lines = [f"<?xml {declared}?>", f"{opening('testsuites', root)}>"]
+    lines = ['<?xml version="1.0" encoding="UTF-8"?>', f"{opening('testsuites', root)}>"]
     for attributes, cases in suites:
         lines.append(f"  {opening('testsuite', attributes)}>")
         for case in cases:

@@ -133,7 +133,7 @@ def as_junit(result: Result) -> str:
     cases = [_case(one) for one in result.answers]
     totals = junit.totals(cases)
     suite = {"name": printable(f"audit of {result.environment or result.server}"), "timestamp": result.time[:-1]}
-    return junit.text(totals, [(totals | suite, cases)], like_etree=True)
+    return junit.text(totals, [(totals | suite, cases)])
 
 
 def _case(one: dict[str, Any]) -> junit.Case:

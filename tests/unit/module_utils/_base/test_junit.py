@@ -7,20 +7,18 @@ from __future__ import annotations
 import random
 from xml.etree import ElementTree
 
-import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import junit
 
 PIECES = ("a", " ", "<", ">", "&", '"', "'", "\n", "\t", "]]>", "&amp;", "ü", "\U0001f512", "\x00", "\ud800", "\uffff")
 REPLACED = str.maketrans(dict.fromkeys("\x00\ud800\uffff", "\ufffd"))
 
 
-@pytest.mark.parametrize("like_etree", [False, True])
-def test_a_parser_reads_back_each_text(like_etree: bool) -> None:
+def test_a_parser_reads_back_each_text() -> None:
     chance = random.Random(50)
     for _ in range(200):
         name, said, message = ("".join(chance.choices(PIECES, k=chance.randrange(6))) for _ in range(3))
         case = junit.Case({"name": name}, said, "failure", {"message": message})
-        root = ElementTree.fromstring(junit.text({}, [({"name": name}, [case])], like_etree).encode())
+        root = ElementTree.fromstring(junit.text({}, [({"name": name}, [case])]).encode())
         [[[failure]]] = root
         read = [root[0].get("name"), root[0][0].get("name"), failure.text or "", failure.get("message")]
         assert read == [each.translate(REPLACED) for each in (name, name, said, message)]
