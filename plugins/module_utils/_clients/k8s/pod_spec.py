@@ -17,9 +17,3 @@ RESTRICTED_CONTAINER: Object = {
 RESTRICTED_POD: Object = {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}}
 ISOLATED: Object = {"automountServiceAccountToken": False, "enableServiceLinks": False}
 """The pod gets no token for the API, and no variables with the addresses of Services."""
-
-
-def owner_reference(owner: Object) -> Object:
-    """Return an entry of ``ownerReferences``, with which the cluster deletes an object after this live one."""
-    name, uid = owner["metadata"]["name"], owner["metadata"]["uid"]
-    return {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": name, "uid": uid}

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY, POD, SECRET, Kind, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED, owner_reference
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED
 
 Rules = Sequence[Object] | None
 
@@ -55,4 +55,6 @@ class TemporaryPod:
 
 def owned(item: Object, owner: Object, **more: bool) -> Object:
     """Return a manifest that the cluster deletes after a live object. ``more``: further fields of the reference."""
-    return item | {"metadata": item["metadata"] | {"ownerReferences": [owner_reference(owner) | more]}}
+    name, uid = owner["metadata"]["name"], owner["metadata"]["uid"]
+    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": name, "uid": uid, **more}
+    return item | {"metadata": item["metadata"] | {"ownerReferences": [reference]}}

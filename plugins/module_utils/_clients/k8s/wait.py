@@ -13,16 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import diagnose, report, writable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
-    BY_NAME,
-    CLAIM,
-    POD,
-    REPLICA_SET,
-    Key,
-    Kind,
-    Object,
-    kind_of,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CLAIM, POD, REPLICA_SET, Key, Kind, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import pod_findings, unschedulable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import Verdict, verdict
@@ -189,9 +180,8 @@ def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: 
     logs = client.log(worst.namespace, worst.pod, worst.container, previous=worst.previous) if worst and worst.pod and worst.container else []
     if worst and not logs and worst.pod and worst.container and worst.previous:
         logs = client.log(worst.namespace, worst.pod, worst.container)
-    pod = next(
-        (each for each in snapshot.pods if worst and (each["metadata"].get("namespace"), each["metadata"]["name"]) == (worst.namespace, worst.pod)), None
-    )
+    pods = {(each["metadata"].get("namespace"), each["metadata"]["name"]): each for each in snapshot.pods}
+    pod = pods.get((worst.namespace, worst.pod)) if worst else None
     if worst and pod and (step := writable.next_step(pod, worst.container, (pod.get("status") or {}).get("message", ""), logs)):
         worst = replace(worst, next_step=step)
     return report.report(client.host, [(str(t.key), v) for t, v in pending], worst, logs, expired)

@@ -15,7 +15,7 @@ first step (joining.py), and the mesh becomes strict after the last.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce
 
@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, mesh, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD, Key, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import AUTOSCALER, DEPLOYMENT, POD, Key, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import joining, refresh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.needs import Needs
@@ -128,10 +128,10 @@ def _free_volumes(client: Client, request: plan.Request, gone: Iterable[Object],
                 client.sleep(1)
 
 
-def _kept(members: Mapping[Key, Object], gone: Collection[Object]) -> frozenset[Key]:
+def _kept(members: Mapping[Key, Object], gone: Iterable[Object]) -> frozenset[Key]:
     """An autoscaler that its workload loses must go first, or it would undo the manifest's number of pods."""
-    scalers = (key for key in members if key.kind == "HorizontalPodAutoscaler")
-    return frozenset(members) - {key for key in scalers if _scaled(members[key]) not in map(id_of, gone)}
+    going = set(map(id_of, gone))
+    return frozenset(key for key, live in members.items() if key.kind != AUTOSCALER.kind or _scaled(live) in going)
 
 
 def _scaled(autoscaler: Object) -> tuple[str, str]:

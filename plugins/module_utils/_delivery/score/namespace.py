@@ -20,10 +20,7 @@ def definitions(settings: Settings, balanced: bool) -> list[Manifest]:
 
     ``balanced``: whether a load balancer outside the cluster sends requests to some of the pods.
     """
-    labels = {
-        MANAGED: "slipway",
-        PART_OF: settings.part_of,
-    }
+    labels = {MANAGED: "slipway", PART_OF: settings.part_of}
     found = [_namespace(settings, labels | (BALANCED if balanced else {})), _limit_range(settings, labels)]
     if settings.quota:
         hard = {name: str(value) for name, value in sorted(settings.quota.items())}
