@@ -103,7 +103,8 @@ def load(path: Path, keys: bool = True) -> Policy:
     document, problems = (None, [text]) if isinstance(text, Problem) else check_text(text, str(path))
     if document is None or problems:
         raise refuse(problems)
-    policy = _policy(document, *_keys(document, path.parent), _vex(document, path.parent)) if keys else _policy(document, {}, {}, {})
+    paths, prints = _keys(document, path.parent) if keys else ({}, {})
+    policy = _policy(document, paths, prints, _vex(document, path.parent) if keys else {})
     return replace(policy, warnings=tuple(str(each) for each in document.warnings))
 
 

@@ -101,9 +101,10 @@ def _plan_files(params: dict[str, Any], entries: list[waiting.Entry], has_store:
     plans = [one.saved for one in entries if params["version"] or not one.stopped]
     files = waiting.cache(plans, Path(params["directory"], "plans"))
     own = Path(params["directory"], "plan.json")
+    last = plan.read(own) if own.exists() else None
     # The environment lacks this machine's last plan if it has no cluster, or if an earlier release saved the plan.
-    if own.exists() and (not has_store or plan.read(own).commit is None) and plan.read(own).plan not in [saved.plan for saved in plans]:
-        plans, files = [*plans, plan.read(own)], [*files, str(own)]
+    if last and (not has_store or last.commit is None) and last.plan not in [saved.plan for saved in plans]:
+        plans, files = [*plans, last], [*files, str(own)]
     if params["version"]:
         files = [files[waiting.choose([saved.plan for saved in plans], params["version"], params["service"])]]
     return files
