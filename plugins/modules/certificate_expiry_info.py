@@ -373,7 +373,7 @@ certificates:
       labels: {address: 192.0.2.1, server_name: example.com}
       verdict: warning
       codes: [renewal_due]
-      reasons: ["«CN=example.com» expires in 21 d 3 h, at 2026-12-22T13:00:00Z; renewal is due at 30 d 0 h or less"]
+      reasons: ["«CN=example.com» expires in 21 d 3 h, at 2026-12-22T13:00:00Z; renewal is due at 30 d or less"]
       not_after: "2026-12-22T13:00:00Z"
 excluded:
   description: Names of the rows that O(exclude) left out.
