@@ -15,14 +15,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF, ApplySet
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import GATEWAY, HTTP_ROUTE, NAMESPACE, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import feature, listeners, pods
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.gateway_spec import SETTING, GatewaySpec, mistakes
 
 _GROUP = "gateway.networking.k8s.io"
 _CLASS = Kind(_GROUP, "v1", "GatewayClass", "gatewayclasses", False)
-_GATEWAY, _ROUTE = Kind(_GROUP, "v1", "Gateway", "gateways", True), Kind(_GROUP, "v1", "HTTPRoute", "httproutes", True)
 Route = Mapping[str, str]
 
 
@@ -54,7 +53,7 @@ def gateway_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
 
 def read(client: Client, wanted: GatewaySpec, routes: Sequence[Route]) -> Result:
     """Describe the gateway. Raise ``InvalidInput`` with every reason why it can't serve the routes."""
-    gateway = client.get(_GATEWAY, wanted.namespace, wanted.name) or _absent(client, wanted)
+    gateway = client.get(GATEWAY, wanted.namespace, wanted.name) or _absent(client, wanted)
     warnings: list[str] = []
     class_name = gateway["spec"]["gatewayClassName"]
     kind = _class(client, class_name, warnings)
@@ -81,7 +80,7 @@ def read(client: Client, wanted: GatewaySpec, routes: Sequence[Route]) -> Result
 
 def _left_behind(client: Client, wanted: GatewaySpec, namespace: str) -> Iterator[str]:
     with suppress(Denied):  # then this user did not create it either
-        live = client.get(_GATEWAY, namespace, "gateway") if namespace and (namespace, "gateway") != (wanted.namespace, wanted.name) else None
+        live = client.get(GATEWAY, namespace, "gateway") if namespace and (namespace, "gateway") != (wanted.namespace, wanted.name) else None
         if live and labels.of(live).get(PART_OF) == ApplySet("gateway", namespace).id:
             yield f"Slipway's own gateway still runs in the namespace {namespace}; remove it when no rollback needs it any more (docs/your-own-gateway.md)"
 
@@ -92,7 +91,7 @@ def _refuse(wanted: GatewaySpec, obstacles: Sequence[str]) -> NoReturn:
 
 def _absent(client: Client, wanted: GatewaySpec) -> NoReturn:
     try:
-        names = sorted(f"{each['metadata']['namespace']}/{each['metadata']['name']}" for each in client.find(_GATEWAY, optional=True))
+        names = sorted(f"{each['metadata']['namespace']}/{each['metadata']['name']}" for each in client.find(GATEWAY, optional=True))
         others = f" (the cluster has: {', '.join(names[:10]) or 'none'})"
     except Denied:
         others = ""
@@ -129,7 +128,7 @@ def _labels(client: Client, namespace: str) -> dict[str, str]:
 
 def _taken(client: Client, wanted: GatewaySpec, chosen: Sequence[listeners.Listener], routes: Sequence[Route]) -> Iterator[str]:
     """Yield the addresses that a route of another namespace has. A gateway accepts both routes, and silently prefers the older one."""
-    live = sorted(client.find(_ROUTE, optional=True), key=lambda each: (each["metadata"].get("creationTimestamp", ""), each["metadata"]["namespace"]))
+    live = sorted(client.find(HTTP_ROUTE, optional=True), key=lambda each: (each["metadata"].get("creationTimestamp", ""), each["metadata"]["namespace"]))
     for route in routes:
         listener = listeners.serving(chosen, route["host"])
         first = next((each["metadata"] for each in live if listener and _attached(each, wanted, listener) and _leads(each, route)), None)

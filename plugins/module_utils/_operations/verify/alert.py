@@ -37,7 +37,7 @@ def run(client: Client, namespace: str, settings: str, folder: Path, say: Callab
     found, seen = check(cluster, Server(Address(f"http://{NAME}.{namespace}.svc:9093"), client))
     seconds = round((utc_now() - at).total_seconds(), 2)
     evidence.write(
-        folder, Evidence("alert", namespace, CLAIM, found.verdict, found.reason, str(stamp(at)), seconds, cluster.uid, seen=seen | {"settings": settings})
+        folder, Evidence("alert", namespace, CLAIM, found.verdict, found.reason, stamp(at), seconds, cluster.uid, seen=seen | {"settings": settings})
     )
 
 

@@ -19,14 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
-    BY_NAME,
-    CONFIG_MAP,
-    NETWORK_POLICY,
-    POD,
-    Object,
-    kind_of,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CONFIG_MAP, NETWORK_POLICY, POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod

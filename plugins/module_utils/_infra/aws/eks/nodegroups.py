@@ -141,7 +141,8 @@ def _ready(aws: Aws, cluster: str, name: str, timeout: float) -> Mapping[str, An
         found = _describe(aws, cluster, name) or {"status": "gone"}
         status = str(found["status"])
         over = status in ("CREATE_FAILED", "DEGRADED", "DELETE_FAILED", "gone")
-        return Seen(found, status, done=status == "ACTIVE", failure=(health(found) or "EKS gives no cause") if over else "")
+        failure = (health(found) or "EKS gives no cause") if over else ""
+        return Seen(found, status, done=status == "ACTIVE", failure=failure)
 
     return until_done(aws, f"node group {name}", look, timeout)
 

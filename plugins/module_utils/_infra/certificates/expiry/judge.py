@@ -95,7 +95,8 @@ def _problem(
     if now > ends:
         return Problem("expired", f"{who} expired {duration(now - ends, units=2)} ago, at {stamp(ends)}")
     if begins is not None and begins - now > skew:
-        return Problem("not_yet_valid", f"{who} is not valid before {stamp(begins)}, in {duration(begins - now, units=2)}")
+        wait = duration(begins - now, units=2)
+        return Problem("not_yet_valid", f"{who} is not valid before {stamp(begins)}, in {wait}")
     left = f"{who} expires in {duration(ends - now, units=2)}, at {stamp(ends)}"
     if now >= critical_at:
         return Problem("expires_soon", f"{left}; {_limit(limits.critical, certificate)} is critical")

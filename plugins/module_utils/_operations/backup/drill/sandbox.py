@@ -18,13 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
-    BY_NAME,
-    NAMESPACE,
-    NETWORK_POLICY,
-    POD,
-    Object,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, NETWORK_POLICY, POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.wait import ready_within
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import MANAGED_BY
@@ -48,7 +42,7 @@ class Sandbox:
 
     def put(self, manifest: Object) -> Object:
         """Apply an object. This is the drill's only way to write one, so nothing gets into another namespace."""
-        kind = BY_NAME[manifest["kind"]]
+        kind = kind_of(manifest)
         return self.client.apply(kind, manifest | {"metadata": manifest["metadata"] | {"namespace": self.namespace}}).object
 
     def stop(self) -> None:

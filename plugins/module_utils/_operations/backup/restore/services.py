@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries, wait
@@ -37,7 +36,7 @@ class Services:
         """Return when no pod of these services runs. An autoscaler leaves a workload without pods alone."""
         self._scale(dict.fromkeys(workloads, 0))
         self.progress(Passing(f"Stopping {', '.join(names)}"))
-        for _ in Clock(self.client.clock, self.client.sleep).poll(_SECONDS, _POLL_SECONDS):
+        for _ in self.client.poll(_SECONDS, _POLL_SECONDS):
             if not (pods := self._of(names, POD, "status.phase!=Succeeded,status.phase!=Failed")):
                 return
         step = "wait for their end, or delete them, and repeat this command"

@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, NotReady, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import apply
@@ -100,7 +100,7 @@ def _is_available(status: Object) -> bool:
 def _until_available(client: Client, objects: Objects, before: Object, progress: Progress) -> None:
     bucket = objects.velero.bucket
     progress(Passing(f"waiting until Velero has checked {bucket.location}"))
-    for _ in Clock(client.clock, client.sleep).poll(_SECONDS, 2):
+    for _ in client.poll(_SECONDS, 2):
         if (status := _status(client, objects)).get("lastValidationTime") != before.get("lastValidationTime"):
             break
     else:
