@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import random
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -26,6 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.man
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import ensure, store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import FromFile
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.stores import Saved
 from support import kube_api
 from support.aws_core import account
 from support.kube_api import KubeApi
@@ -130,6 +132,13 @@ def test_secrets_manager_needs_no_cluster(monkeypatch: pytest.MonkeyPatch) -> No
         assert there.having([NAME, "other"]) == {NAME}
         there.put("old.own", "old", False)
         assert there.names() == {NAME, "old.own"}
+        saved = Saved((), there.export([NAME]), "", ())
+        assert [there.retire(re.compile(names), False) for names in ("old", r"old\.own")] == [False, True]
+        there.put(NAME, "newer", False)
+        there.put_back(saved, over=False)
+        assert (there.get(NAME), there.get("old.own")) == ("newer", "old")
+        there.put_back(saved, over=True)
+        assert there.export([]) == saved.exported
         assert [there.remove("old.own", check) for check in (True, False, False)] == [True, True, False]
         assert (there.names(), there.having(["old.own"])) == ({NAME}, set())
         return in_aws.ensure(aws, request, check)
