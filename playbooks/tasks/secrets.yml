@@ -12,7 +12,6 @@
     secrets_waiting_dir: "{{ slipway.secret_store.waiting_dir }}"
     secrets_deliveries: "{{ slipway.bindings }}"
     secrets_prefix: "{{ slipway.secret_store.prefix }}"
-    secrets_settings: "{{ slipway.secret_store.settings | default({}) }}"
     secrets_former: "{{ slipway.secret_store.former | default({}) }}"
     secrets_cluster: "{{ eks_name | default('') }}"
     secrets_tags: "{{ slipway.tags }}"

@@ -8,7 +8,6 @@
     secrets_state: absent
     secrets_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
     secrets_prefix: "{{ slipway.secret_store.prefix }}"
-    secrets_settings: "{{ slipway.secret_store.settings }}"
     secrets_recovery_days: 0
   when: __teardown_purge
 

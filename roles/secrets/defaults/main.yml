@@ -7,9 +7,8 @@ secrets_deliveries: []
 secrets_store_namespace: slipway-secrets
 secrets_waiting_dir: "{{ secrets_kubeconfig | dirname }}/secrets"
 
-# For Vault, and any other store that the cluster mirrors.
+# For Vault.
 secrets_vault: {}
-secrets_settings: "{{ secrets_vault }}"
 secrets_former: {}
 
 # For AWS Secrets Manager.

@@ -138,11 +138,6 @@ argument_specs:
         type: dict
         default: {}
         version_added: 0.1.0
-      secrets_settings:
-        description: Settings of a store that the cluster mirrors. The playbooks give it the variable C(secrets_<provider>).
-        type: dict
-        default: "{{ secrets_vault }}"
-        version_added: 0.1.0
       secrets_former:
         description: Place in Secrets Manager from which the values move to Vault, as in O(slipway.platform.vault_secrets#module:former).
         type: dict

@@ -30,7 +30,7 @@
   slipway.platform.secret_mirror:
     kubeconfig: "{{ secrets_kubeconfig }}"
     provider: "{{ secrets_provider }}"
-    settings: "{{ secrets_settings }}"
+    settings: "{{ __secrets_settings }}"
     default_path: "{{ secrets_prefix }}"
     state: "{{ 'absent' if secrets_recovery_days | int == 0 else 'deleted' }}"
   when: __secrets_way == 'mirror'

@@ -3,7 +3,7 @@
   slipway.platform.secret_mirror:
     kubeconfig: "{{ secrets_kubeconfig }}"
     provider: "{{ secrets_provider }}"
-    settings: "{{ secrets_settings }}"
+    settings: "{{ __secrets_settings }}"
     default_path: "{{ secrets_prefix }}"
     former: "{{ secrets_former }}"
     set: services

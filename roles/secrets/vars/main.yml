@@ -1,6 +1,7 @@
 ---
 # The cluster mirrors every other store, and a single module serves them all.
 __secrets_way: "{{ secrets_provider if secrets_provider in ['local', 'aws'] else 'mirror' }}"
+__secrets_settings: "{{ lookup('ansible.builtin.vars', 'secrets_' ~ secrets_provider) }}"
 # An item with an id asks for a secret of its own, and the modules decide which of these are one.
 __secrets_items: >-
   {%- set items = [] -%}

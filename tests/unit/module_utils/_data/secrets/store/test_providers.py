@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import to_object
 from support import kube_api
 from support.actions import run
+from support.roles import variable
 from support.tree import CHECKOUT, load_yaml
 
 
@@ -48,6 +49,13 @@ class Memory(Folder):
 def test_the_role_offers_every_store() -> None:
     options = load_yaml(CHECKOUT / "roles/secrets/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
     assert options["secrets_provider"]["choices"] == list(stores.PROVIDERS)
+
+
+def test_the_role_finds_the_settings_of_any_store_without_a_further_input() -> None:
+    """The default of such an input would show as a change of settings in every environment's next plan."""
+    for name in ("vault", "memory"):
+        given = {"secrets_provider": name, f"secrets_{name}": {"address": name}}
+        assert variable("secrets", "__secrets_settings", **given) == {"address": name}
 
 
 def test_every_row_names_code_that_exists() -> None:

@@ -24,6 +24,7 @@ from support import aws, kube_api, vault
 from support.actions import run
 from support.playbooks import HERE, ansible_playbook
 from support.score import write
+from support.tree import CHECKOUT
 from support.vault_shop import SESSION, Shop
 
 BINDING = {"name": "shop-db", "type": "servicebinding.io/postgresql", "values": {"host": "db"}, "generate": {"password": {}}}
@@ -224,6 +225,26 @@ def test_only_a_teardown_with_purge_deletes_the_secrets(shop: Shop, monkeypatch:
     for purge, left in ((False, shop.in_vault), (True, {})):
         done = ansible_playbook("-i", "local", "teardown.yml", extra=given | {"slipway_environment": shop.path.partition("/")[2], "slipway_purge": purge})
         assert (done.returncode, shop.in_vault, "stay in Vault" in done.stdout) == (0, left, not purge), done.stdout[-3000:]
+
+
+def test_a_rotation_gives_vault_the_logins_and_a_purge_deletes_them(shop: Shop, monkeypatch: pytest.MonkeyPatch) -> None:
+    def play(file: str, **extra: Any) -> None:
+        tasks = [{"ansible.builtin.import_tasks": str(CHECKOUT / "playbooks/tasks" / file)}]
+        files = [str(CHECKOUT / "playbooks" / name) for name in ("vars.yml", "vars/teardown.yml")]
+        path = shop.folder / "play.yml"
+        path.write_text(json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": files, "tasks": tasks}]))
+        extra |= {"secrets_provider": "vault", "secrets_vault": shop.settings, "slipway_state_dir": str(shop.folder)}
+        extra |= {"cluster_provider": "existing", "cluster_kubeconfig": shop.kubeconfig}
+        done = ansible_playbook("-i", "local", path, "-vvvv", extra=extra, environ={"SLIPWAY_OUTPUT": "ansible"})
+        assert (done.returncode, login["password"] in done.stdout) == (0, False), done.stdout[-3000:]
+
+    monkeypatch.setenv("VAULT_TOKEN", shop.server.token(shop.path, vault.TO_RUN + vault.TO_PURGE))
+    shop.local([BINDING])
+    login = shop.delivered["shop-db"]
+    play("bindings.yml")
+    assert login.items() < shop.in_vault["shop-db"].items()
+    play("teardown/mirrored.yml", slipway_purge=True)
+    assert shop.in_vault == {}
 
 
 def test_the_playbook_sets_a_value_without_a_cluster_and_the_role_delivers_it(shop: Shop, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
