@@ -1,7 +1,7 @@
 # The pod network agent, one per node. kind applies this file (its default-cni.yaml) right after the control plane is up.
 # Two phrases switch on what it fills in: would you kindly template this file (PodSubnet), and
 # would you kindly patch this file (CONTROL_PLANE_ENDPOINT, so that the agent need not wait for kube-proxy).
-# The build of the node image adds the tag of the agent's image. _infra/kind/pod_network.py applies the same file to older clusters.
+# The build of the node image adds the tag of the agent's image. _kind/pod_network.py applies the same file to older clusters.
 ---
 apiVersion: v1
 kind: Namespace

@@ -1,4 +1,4 @@
-# The volume provisioner. _infra/kind/volumes.py applies this file to clusters with an earlier one.
+# The volume provisioner. _kind/volumes.py applies this file to clusters with an earlier one.
 ---
 apiVersion: v1
 kind: ServiceAccount

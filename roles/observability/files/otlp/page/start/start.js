@@ -1,4 +1,4 @@
-// The start page: all services, or with ?service=<name> one with its dashboard. The queries are in start.json (_operations/observability/start_page.py).
+// The start page: all services, or with ?service=<name> one with its dashboard. The queries are in start.json (_observability/start_page.py).
 import { alertList } from "./alerts.js"
 import { HOURS, dashboard } from "./dashboard.js"
 import { STATES, judge } from "./judge.js"
