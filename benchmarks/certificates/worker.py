@@ -18,14 +18,15 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory, plan, run
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KUBERNETES, OPTIONS, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 
 
 def request(params: dict[str, Any]) -> Request:
     """Fill in the defaults of missing options, as Ansible does."""
-    defaults = {name: spec.get("default") for name, spec in OPTIONS.items()}
-    kubernetes = [{name: spec.get("default") for name, spec in KUBERNETES.items()} | each for each in params.get("kubernetes", [])]
+    defaults = documented.defaults(documented.options("certificate_expiry_info"))
+    kubernetes = [documented.defaults(documented.options("certificate_expiry_info")["kubernetes"]["options"]) | each for each in params.get("kubernetes", [])]
     return Request.from_params(defaults | params | {"kubernetes": kubernetes})
 
 

@@ -10,15 +10,15 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import to_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._operations.status import options, task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, mistakes
+from ansible_collections.slipway.platform.plugins.module_utils._operations.status import task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, mistakes, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """It runs other modules in its own process. Only Ansible checks their options, and knows the command of this run."""
 
-    argument_spec = options.OPTIONS
+    argument_spec = spec_of("environment_status")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Result:
         return task.environment_status(params, check_mode, progress, self._run, started())

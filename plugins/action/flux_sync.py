@@ -6,15 +6,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import options, sync, task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import sync, task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """A relative path begins in the folder of this run, which only Ansible knows."""
 
-    argument_spec = options.FLUX_SYNC
+    argument_spec = spec_of("flux_sync")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> sync.Result:
         return task.flux_sync(params, check_mode, progress, started())

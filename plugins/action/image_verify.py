@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.image_verify, options.IMAGE_VERIFY, options.IMAGE_VERIFY_CONSTRAINTS)
+ActionModule = action(task.image_verify, {"required_together": [["identity", "issuer"]]})

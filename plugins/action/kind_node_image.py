@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.kind_node_image, options.KIND_NODE_IMAGE, background=True)
+ActionModule = action(task.kind_node_image, background=True)

@@ -6,8 +6,8 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import options, task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._shown import encrypted_texts
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils._started import s
 class ActionModule(CoreAction):
     """A relative path begins in the folder of this run, which only Ansible knows."""
 
-    argument_spec = options.OPTIONS
+    argument_spec = spec_of("manifest_tree", {"encrypted": {"no_log": True}})
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Only here do the values of charts still tell that the inventory encrypts them."""

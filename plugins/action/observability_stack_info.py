@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.observability_stack_info, options.OBSERVABILITY_STACK_INFO)
+ActionModule = action(task.observability_stack_info)

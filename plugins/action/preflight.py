@@ -6,17 +6,17 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._environment.run import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import task
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import Result
 from ansible_collections.slipway.platform.plugins.plugin_utils import _inventory
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """Its findings name the command and the inventory of this run, which only Ansible knows."""
 
-    argument_spec = options.PREFLIGHT
+    argument_spec = spec_of("preflight")
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         self._judge = _inventory.judge(self._task.args, task_vars or {}, self._loader, self._templar)

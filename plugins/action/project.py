@@ -6,15 +6,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import options, task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """The files come from the collection, and a relative path from the folder of this run. Only Ansible knows both."""
 
-    argument_spec = options.OPTIONS
+    argument_spec = spec_of("project")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Result:
         return task.project(params, check_mode, progress, started())

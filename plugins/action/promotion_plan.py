@@ -6,15 +6,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import options, prepare, task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import prepare, task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """The commands for open gates depend on how this run was started, which only Ansible knows."""
 
-    argument_spec = options.PROMOTION_PLAN
+    argument_spec = spec_of("promotion_plan")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> prepare.Prepared:
         return task.promotion_plan(params, check_mode, progress, started())

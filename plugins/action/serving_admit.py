@@ -6,16 +6,16 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import task
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.admit import Admitted
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """A refusal names commands in the form in which this run was started, which only Ansible knows."""
 
-    argument_spec = options.SERVING_ADMIT
+    argument_spec = spec_of("serving_admit")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> Admitted:
         return task.serving_admit(params, check_mode, progress, started())

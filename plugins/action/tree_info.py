@@ -6,15 +6,15 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import options, task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class ActionModule(CoreAction):
     """A relative path begins in the folder of this run, which only Ansible knows."""
 
-    argument_spec = options.TREE_INFO
+    argument_spec = spec_of("tree_info")
 
     def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Arrived:
         return task.tree_info(params, check_mode, progress, started())

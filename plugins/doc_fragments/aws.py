@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Options of the connection to AWS; the argument spec is in module_utils/_clients/aws/options.py."""
+    """Options of the connection to AWS."""
 
     DOCUMENTATION = r"""
 options:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The backups of an environment; the argument spec is in module_utils/_operations/backup/settings.py."""
+    """The backups of an environment."""
 
     DOCUMENTATION = r"""
 options:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The company's login; the argument spec is in module_utils/_infra/oidc/provider.py."""
+    """The company's login."""
 
     DOCUMENTATION = r"""
 options:

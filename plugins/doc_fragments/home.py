@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The way to an environment's cluster; the argument spec is in module_utils/_infra/state/options.py."""
+    """The way to an environment's cluster."""
 
     DOCUMENTATION = r"""
 options:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Options of a set of Kubernetes objects; the argument spec is in module_utils/_delivery/release/options.py."""
+    """Options of a set of Kubernetes objects."""
 
     DOCUMENTATION = r"""
 options:

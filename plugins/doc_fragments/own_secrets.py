@@ -6,7 +6,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.sto
 
 
 class ModuleDocFragment:
-    """The place for the values of own secrets; the argument spec is in module_utils/_data/secrets/manual/options.py."""
+    """The place for the values of own secrets."""
 
     DOCUMENTATION = r"""
 options:
@@ -24,14 +24,14 @@ options:
         description: Private folder in which values wait until there is a cluster.
         type: path
         required: true
-      kubeconfig:
-        description: Kubeconfig of the cluster; empty if there is no cluster yet.
-        type: str
-        default: ""
       namespace:
         description: Namespace of the store in the cluster.
         type: str
         default: slipway-secrets
+      kubeconfig:
+        description: Kubeconfig of the cluster; empty if there is no cluster yet.
+        type: str
+        default: ""
       prefix:
         description: Prefix of the names in Secrets Manager, and default path in Vault.
         type: str

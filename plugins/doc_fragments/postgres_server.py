@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Options of the connection to PostgreSQL; the argument spec is in module_utils/_data/postgres/connection.py."""
+    """Options of the connection to PostgreSQL."""
 
     DOCUMENTATION = r"""
 options:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Options for access to registries; the argument spec is in module_utils/_clients/oci/access.py."""
+    """Options for access to registries."""
 
     DOCUMENTATION = r"""
 options:

@@ -23,6 +23,9 @@ options:
       name:
         description: Name of the service. If given, it must match the name in C(score.yaml).
         type: str
+      renamed_from:
+        description: The name that the service had before. It keeps its databases, volumes and secrets.
+        type: str
       replicas:
         description: Number of pods, or the minimum number if the service scales automatically.
         type: int
@@ -34,9 +37,6 @@ options:
         type: raw
       host:
         description: Host name for the first C(dns) resource of the service. Defaults to the service name below the domain.
-        type: str
-      renamed_from:
-        description: The name that the service had before. It keeps its databases, volumes and secrets.
         type: str
       hosts:
         description: Host names by C(dns) resource, for a service with several such resources.

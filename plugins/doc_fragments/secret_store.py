@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Secrets and their copies; the argument spec is in module_utils/_data/secrets/store/options.py."""
+    """Secrets and their copies."""
 
     DOCUMENTATION = r"""
 options:
@@ -26,13 +26,6 @@ options:
         description: Type of the Kubernetes Secret.
         type: str
         default: Opaque
-      id:
-        description:
-          - Items with the same id use one secret, which has the name of the first. An item whose own name exists already keeps that secret.
-          - A delivery of any of these names gets a copy of the secret that the item uses.
-        type: str
-        default: ""
-        version_added: 0.1.0
       values:
         description: Entries that are not confidential, for example a host name. They may appear in logs.
         type: dict
@@ -53,6 +46,13 @@ options:
         description: Labels of the Kubernetes Secret.
         type: dict
         default: {}
+      id:
+        description:
+          - Items with the same id use one secret, which has the name of the first. An item whose own name exists already keeps that secret.
+          - A delivery of any of these names gets a copy of the secret that the item uses.
+        type: str
+        default: ""
+        version_added: 0.1.0
   deliveries:
     description: Copies that must exist. Missing namespaces are created.
     type: list

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Options of the signing key; the argument spec is in module_utils/_images/signing/options.py."""
+    """Options of the signing key."""
 
     DOCUMENTATION = r"""
 options:

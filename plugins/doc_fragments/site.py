@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The environment whose data is saved or restored; the argument spec is in module_utils/_operations/backup/context.py."""
+    """The environment whose data is saved or restored."""
 
     DOCUMENTATION = r"""
 options:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The place of an environment's documents; the argument spec is in module_utils/_infra/state/documents.py."""
+    """The place of an environment's documents."""
 
     DOCUMENTATION = r"""
 options:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Options for trusted keys; the argument spec is in module_utils/_delivery/promotion/options.py."""
+    """Options for trusted keys."""
 
     DOCUMENTATION = r"""
 options:

@@ -74,16 +74,16 @@ options:
         elements: str
         choices: [page, ticket]
         default: [page, ticket]
+      heartbeat:
+        description: Refused, because CloudWatch only reports changes.
+        type: bool
+        default: false
       url:
         description: Address of a webhook.
         type: str
       to:
         description: Recipient of emails.
         type: str
-      heartbeat:
-        description: Refused, because CloudWatch only reports changes.
-        type: bool
-        default: false
       from: &refused
         description: Refused, because SNS does not need it.
         type: str

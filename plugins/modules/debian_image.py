@@ -289,12 +289,12 @@ images:
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.slipway.platform.plugins.module_utils._base import ansible
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._base import ansible, documented
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import task
 
 
 def main() -> None:
-    module = AnsibleModule(options.DEBIAN_IMAGE, supports_check_mode=True)
+    module = AnsibleModule(documented.own_options(DOCUMENTATION), supports_check_mode=True)
     os.nice(10)  # only tasks in the background come here, and the run's other tasks go first
     ansible.run(module, lambda: task.debian_image(module.params, module.check_mode, lambda _line: None))
 

@@ -106,12 +106,12 @@ modules:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.slipway.platform.plugins.module_utils._base import ansible
-from ansible_collections.slipway.platform.plugins.module_utils._images.go import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._base import ansible, documented
+from ansible_collections.slipway.platform.plugins.module_utils._images.go import task
 
 
 def main() -> None:
-    module = AnsibleModule(options.OPTIONS, supports_check_mode=True)
+    module = AnsibleModule(documented.own_options(DOCUMENTATION), supports_check_mode=True)
     ansible.run(module, lambda: task.go_program(module.params, module.check_mode, lambda _line: None))
 
 

@@ -139,12 +139,12 @@ steps:
 """
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.slipway.platform.plugins.module_utils._base import ansible
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._base import ansible, documented
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import task
 
 
 def main() -> None:
-    module = AnsibleModule(options.KIND_NODE_IMAGE, supports_check_mode=True)
+    module = AnsibleModule(documented.own_options(DOCUMENTATION), supports_check_mode=True)
     ansible.run(module, lambda: task.kind_node_image(module.params, module.check_mode, lambda _line: None))
 
 

@@ -119,9 +119,9 @@ options:
       tester_namespace:
         description: Namespace of the Service C(flagger-loadtester). Defaults to C(charts).
         type: str
-      tester_isolated:
-        description: Whether network policies close that namespace. Then the tree has one that admits Flagger.
-        type: bool
+      gateway_address:
+        description: Host and port of the gateway inside the cluster, for smoke tests and load. If omitted, they go to the public address.
+        type: str
       metrics_url:
         description: Address at which Flagger asks Prometheus' API. Without it, no metrics judge a version.
         type: str
@@ -134,12 +134,12 @@ options:
       metrics_tenant:
         description: Tenant in a team's Prometheus.
         type: str
+      tester_isolated:
+        description: Whether network policies close that namespace. Then the tree has one that admits Flagger.
+        type: bool
       metrics_login:
         description: Whether Flagger logs in to Prometheus, with the Secret C(flagger-metrics).
         type: bool
-      gateway_address:
-        description: Host and port of the gateway inside the cluster, for smoke tests and load. If omitted, they go to the public address.
-        type: str
       gateway_measured:
         description: Whether Prometheus has the metrics of Slipway's own gateway.
         type: bool

@@ -40,16 +40,16 @@ options:
       url: &url {description: Address without the path of the API., type: str}
       username: &username {description: User for basic authentication., type: str}
       header: &header {description: "Header that carries the secret, such as V(Api-Key).", type: str}
+      tenant: &tenant {description: Value of the header C(X-Scope-OrgID)., type: str}
       secret: &secret {description: "Name of the secret in the store with the password, the header's value, or else a bearer token.", type: str}
       secret_file: &secret_file {description: Private file on the controller with this secret instead., type: path}
-      tenant: &tenant {description: Value of the header C(X-Scope-OrgID)., type: str}
       ca_file: &ca_file {description: Authorities to trust besides the public ones., type: path}
       namespace: {description: Namespace of Prometheus' pods. Network policies let it read the metrics., type: str, default: monitoring}
       labels: {description: "Labels for monitors and rules. If omitted, those that the Prometheus object in its namespace selects.", type: dict}
   loki:
     description: Loki, which gets the logs of the containers.
     type: dict
-    suboptions: &address {url: *url, username: *username, header: *header, secret: *secret, secret_file: *secret_file, tenant: *tenant, ca_file: *ca_file}
+    suboptions: &address {url: *url, username: *username, header: *header, tenant: *tenant, secret: *secret, secret_file: *secret_file, ca_file: *ca_file}
   otlp:
     description: Receiver of OTLP over HTTP, which gets the traces.
     type: dict

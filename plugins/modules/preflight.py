@@ -102,17 +102,6 @@ options:
     description: AWS account, and the cluster in it, that the environment is meant to use. Any mismatch is a finding.
     type: dict
     suboptions:
-      account_id:
-        description: Account that the credentials must belong to.
-        type: str
-        required: true
-      cluster:
-        description: Name of the EKS cluster. If the cluster exists, it must have the tag C(slipway:cluster) with its name.
-        type: str
-        default: ""
-      kubeconfig:
-        description: Kubeconfig of an earlier run. If the file exists, it must belong to that cluster.
-        type: path
       region:
         description: AWS region, such as V(eu-central-1).
         type: str
@@ -133,6 +122,17 @@ options:
         description: Number of attempts for a call that AWS throttles or does not answer.
         type: int
         default: 8
+      account_id:
+        description: Account that the credentials must belong to.
+        type: str
+        required: true
+      cluster:
+        description: Name of the EKS cluster. If the cluster exists, it must have the tag C(slipway:cluster) with its name.
+        type: str
+        default: ""
+      kubeconfig:
+        description: Kubeconfig of an earlier run. If the file exists, it must belong to that cluster.
+        type: path
   lock:
     description: Path of the lock file. Without it, and in check mode, nothing is locked.
     type: path

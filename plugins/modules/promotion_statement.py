@@ -65,18 +65,18 @@ options:
         description: Environment that the plan must be for.
         type: str
         required: true
-      details:
-        description: Whether to print all of the plan, and not only its summary.
-        type: bool
-        default: false
-      hash:
-        description: Hash that the plan must have.
-        type: str
-        default: ""
       hours:
         description: Validity of the approval in hours.
         type: int
         default: 24
+      hash:
+        description: Hash that the plan must have.
+        type: str
+        default: ""
+      details:
+        description: Whether to print all of the plan, and not only its summary.
+        type: bool
+        default: false
   lift:
     description:
       - Lifts the rejections of an image that O(signer) has signed. A key in C(bypass.from) of the policy lifts those of others, too.

@@ -54,12 +54,12 @@ options:
         description: Namespace of the service.
         type: str
         required: true
-      origin:
-        description: An earlier name of the service. The resource is named after it, so that a renamed service keeps its data.
-        type: str
-        default: ""
       id:
         description: Resources with the same id use the same server. A resource that already has a server of its own keeps it.
+        type: str
+        default: ""
+      origin:
+        description: An earlier name of the service. The resource is named after it, so that a renamed service keeps its data.
         type: str
         default: ""
       resource_class:

@@ -125,6 +125,10 @@ options:
         description: Time limit of a request in seconds, unless the route sets another.
         type: int
         default: 30
+      quota:
+        description: Value of C(spec.hard) in the ResourceQuota of the namespace. If omitted, there is no quota.
+        type: dict
+        default: {}
       dns:
         description:
           - Addresses of DNS servers that do not run as C(kube-dns) pods, such as those on nodes of EKS Auto Mode. NetworkPolicies allow services to reach
@@ -137,10 +141,6 @@ options:
         type: list
         elements: str
         default: [observability]
-      quota:
-        description: Value of C(spec.hard) in the ResourceQuota of the namespace. If omitted, there is no quota.
-        type: dict
-        default: {}
   imported:
     description: >-
       Images that C(score.yaml) names by tag, each with its reference by digest, as the image role returns them (C(image_result.imported)).

@@ -27,13 +27,6 @@ options:
         description: Name of the secret, such as V(shop/prod/session).
         type: str
         required: true
-      id:
-        description:
-          - Items with the same id use one secret, which has the name of the first. An item whose own name exists already keeps that secret.
-          - The id is kept in a tag, and counts for the whole account and region.
-        type: str
-        default: ""
-        version_added: 0.1.0
       values:
         description: Entries that are not confidential, for example a host name. They may appear in logs.
         type: dict
@@ -74,6 +67,13 @@ options:
         description: Tags of this secret, which take precedence over those in O(tags).
         type: dict
         default: {}
+      id:
+        description:
+          - Items with the same id use one secret, which has the name of the first. An item whose own name exists already keeps that secret.
+          - The id is kept in a tag, and counts for the whole account and region.
+        type: str
+        default: ""
+        version_added: 0.1.0
   state:
     description: Whether the secrets should exist. V(absent) deletes them.
     type: str

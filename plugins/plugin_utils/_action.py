@@ -19,7 +19,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator, Validati
 from ansible.module_utils.errors import UnsupportedError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._base import fence, modules
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented, fence, modules
 from ansible_collections.slipway.platform.plugins.module_utils._base import variables as _variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.ansible import Result, failure, to_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
@@ -30,6 +30,30 @@ from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords,
 Work = Callable[[dict[str, Any], bool, Progress], Result]
 
 _PR_SET_PDEATHSIG = 1  # linux/prctl.h
+
+_KEYS, _PASSWORDS = ["key_file", "kms_key", "transit_key"], ["password_file", "password_variable"]
+_SHARED_RULES: Mapping[str, Any] = {
+    "credentials.password": {"no_log": True},
+    "signer": {
+        "mutually_exclusive": [_KEYS, _PASSWORDS, *([key, password] for key in _KEYS[1:] for password in _PASSWORDS)],
+        "required_one_of": [_KEYS],
+        "required_together": [["transit_key", "vault"]],
+    },
+}
+"""The rules for every module that has one of these options."""
+
+
+def spec_of(module: str, rules: Mapping[str, Any] | None = None) -> documented.Spec:
+    """Return a module's argument spec. ``rules``: what documentation can't say about an option, by its path."""
+    return _with_rules(documented.options(module), {**_SHARED_RULES, **(rules or {})}, "")
+
+
+def _with_rules(spec: documented.Spec, rules: Mapping[str, Any], above: str) -> documented.Spec:
+    found = {}
+    for name, option in spec.items():
+        inner = {"options": _with_rules(option["options"], rules, f"{above}{name}.")} if "options" in option else {}
+        found[name] = option | inner | rules.get(above + name, {})
+    return found
 
 
 def end_with_the_run() -> None:
@@ -98,7 +122,7 @@ class CoreAction(ActionBase):
     """An action that validates its arguments and passes them to the core, on the controller.
 
     ``action`` creates the subclass for a module. A module that needs more from Ansible than its arguments defines the subclass itself, with
-    ``argument_spec``, ``work`` and, if needed, ``constraints`` (mutually_exclusive, required_one_of, ...).
+    ``argument_spec`` (from ``spec_of``), ``work`` and, if needed, ``constraints`` (mutually_exclusive, ...).
 
     ``diff_if_shown``: return differences only if the task shows them (``--diff``), because those of whole manifests are long.
     """
@@ -143,13 +167,17 @@ class CoreAction(ActionBase):
     def _other_module(self, name: str, options: dict[str, Any], variables: dict[str, Any]) -> dict[str, Any]:
         if not _keywords.is_local(self._connection):
             return {"failed": True, "msg": "it must run on the controller; add delegate_to: localhost to the task"}
-        return self._inheriting(module_name=name, module_args=options, task_vars=variables | {"ansible_python_interpreter": sys.executable})
+        return self._inheriting(variables, module_name=name, module_args=options)
 
-    def _inheriting(self, **how: Any) -> dict[str, Any]:
-        """Execute a module with the user and the variables of this process. Ansible would put those into its command line, where everybody can read them."""
+    def _inheriting(self, variables: dict[str, Any], **how: Any) -> dict[str, Any]:
+        """Execute a module with the Python, the user and the variables of this process.
+
+        Ansible would put the variables into its command line, where everybody can read them.
+        """
         given, self._task.environment = getattr(self._task, "environment", None), []
         if getattr(self._connection, "become", None):
             self._connection.become = None
+        how["task_vars"] = variables | {"ansible_python_interpreter": sys.executable}
         try:
             result: dict[str, Any] = self._execute_module(**how)
         finally:
@@ -165,7 +193,7 @@ class BackgroundAction(CoreAction):
     def _carry_out(self, tmp: str | None, variables: dict[str, Any]) -> dict[str, Any]:
         if not (self._task.async_val and not self._task.check_mode and _keywords.is_local(self._connection) and self._has_work()):
             return super()._carry_out(tmp, variables)
-        return self._inheriting(module_args=self._task.args, task_vars=variables, wrap_async=True)
+        return self._inheriting(variables, module_args=self._task.args, wrap_async=True)
 
     def _has_work(self) -> bool:
         """Return False for wrong arguments, too: only a run in the foreground can show their error."""
@@ -177,8 +205,13 @@ class BackgroundAction(CoreAction):
 
 
 def action(
-    work: Work, options: dict[str, Any], constraints: dict[str, Any] | None = None, diff_if_shown: bool = False, background: bool = False
+    work: Work,
+    constraints: dict[str, Any] | None = None,
+    rules: Mapping[str, Any] | None = None,
+    diff_if_shown: bool = False,
+    background: bool = False,
 ) -> type[CoreAction]:
-    """Create the action plugin of a module from its function in the core and its options. With ``background``, the module needs a ``main``."""
-    members = {"work": staticmethod(work), "argument_spec": options, "constraints": constraints or {}, "diff_if_shown": diff_if_shown}
+    """Create the action plugin of the module named like ``work``. With ``background``, the module needs a ``main``."""
+    members = {"work": staticmethod(work), "constraints": constraints or {}, "diff_if_shown": diff_if_shown}
+    members["argument_spec"] = spec_of(work.__name__, rules)
     return type("ActionModule", (BackgroundAction if background else CoreAction,), members)

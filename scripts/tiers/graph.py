@@ -18,6 +18,7 @@ _CORE = "plugins/module_utils"
 _IMPORT_ROOTS = ("", "tests", "scripts")  # as in tests/conftest.py
 # Their messages name playbooks and pages that they do not run or read.
 _PRODUCT = ("plugins/", "roles/", "playbooks/")
+_DOCUMENTATION = ("plugins/modules/", "plugins/doc_fragments/")
 _TEMPLATED = (".yml", ".yaml", ".j2", ".cfg")
 _PLACES = {
     "role": "roles/{}",
@@ -95,6 +96,9 @@ class Graph:
             dots = len(name) - len(name.lstrip("."))
             for root in folders[dots - 1 : dots] if dots else (folders[0], *_IMPORT_ROOTS):
                 yield from self._module(root, name[dots:].removeprefix(_COLLECTION))
+        yield from self._documentation(path, code)
+        if path.startswith(_DOCUMENTATION):  # its texts name other modules, and run none
+            return
         strings = mentions.strings(code)
         for name in mentions.dotted(strings):
             yield from self._module(_CORE, name)
@@ -105,6 +109,15 @@ class Graph:
             yield from self._paths(path, mentions.paths(strings, in_sentences=True))
         if posixpath.basename(path).startswith("test_"):
             yield from self.files & {posixpath.join(folder, "conftest.py") for folder in folders}
+
+    def _documentation(self, path: str, code: str) -> set[str]:
+        """Return the modules and fragments whose options a file uses."""
+        modules = mentions.modules(code)
+        if path.startswith("plugins/action/"):
+            modules.append(posixpath.basename(path).removesuffix(".py"))
+        places = [f"plugins/modules/{name}.py" for name in modules]
+        places += [f"plugins/doc_fragments/{name}.py" for name in mentions.fragments(code)]
+        return set(places) & self.files
 
     def _find_module(self, root: str, name: str) -> list[str]:
         """Return the module that a dotted name begins with, and the packages around it."""
@@ -121,9 +134,6 @@ class Graph:
         for shown, name in set(mentions.parts(text)):
             for kind in [shown] if shown else any_kind:
                 yield from self._at(_PLACES[kind].format(name))
-                # Other modules are only documentation.
-                if kind == "action" and "__main__" in self._texts.get(module := f"plugins/modules/{name}.py", ""):
-                    yield module
 
     def _paths(self, path: str, words: Iterable[str]) -> Iterator[str]:
         """Yield the files of each word, from the nearest folder that has them."""

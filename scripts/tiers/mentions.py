@@ -21,6 +21,9 @@ _WORD = re.compile(r"[\w*./-]+")
 _VALUE = re.compile(r"""(?:: |- |, |[\["'])([\w*./-]+)(?=$|[,\]}"'])""", re.MULTILINE)
 _INVENTORY = re.compile(r"-(?:i|-inventory)[\s=]([\w-]+)(?!\S)")
 _PART = re.compile(r"slipway\.platform\.(\w+)(:?)")
+_MODULE = re.compile(r"""(?:"like": f?"(?=\w+\.)|documented\.options\(")(\w+)""")
+_FRAGMENT = re.compile(r'documented\.fragment\("(\w+)')
+_EXTENDS = re.compile(r"\nextends_documentation_fragment:.*(?:\n[ -].*)*")
 _KINDS = {"name: ": "role", "('": "lookup", "| ": "filter"}
 
 
@@ -63,3 +66,13 @@ def parts(text: str) -> Iterator[tuple[str, str]]:
     for found in _PART.finditer(text):
         shown = [kind for before, kind in _KINDS.items() if text.endswith(before, 0, found.start())]
         yield "action" if found[2] else "".join(shown), found[1]
+
+
+def modules(code: str) -> list[str]:
+    """Return the modules whose options the code reads."""
+    return _MODULE.findall(code)
+
+
+def fragments(code: str) -> list[str]:
+    """Return the files of the fragments that the code reads, or that its documentation extends."""
+    return [*_FRAGMENT.findall(code), *(name for _, name in parts("".join(_EXTENDS.findall(code))))]

@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import (
@@ -21,7 +22,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks im
     identity_provider,
     info,
     nodegroups,
-    options,
     pod_identity,
 )
 from support import aws, eks
@@ -30,12 +30,12 @@ from simulator.eks.state import Timing
 
 TAGS = {"slipway:environment": "test", "slipway:name": "shop"}
 _TASKS: dict[str, tuple[Any, Mapping[str, Any]]] = {
-    "cluster": (cluster.task, options.EKS_CLUSTER),
-    "entries": (entries.task, options.EKS_ACCESS_ENTRY),
-    "addons": (addons.task, options.EKS_ADDON),
-    "associations": (pod_identity.task, options.EKS_POD_IDENTITY_ASSOCIATION),
-    "nodegroups": (nodegroups.task, options.EKS_NODEGROUP),
-    "provider": (identity_provider.task, options.EKS_IDENTITY_PROVIDER),
+    "cluster": (cluster.task, documented.options("eks_cluster")),
+    "entries": (entries.task, documented.options("eks_access_entry")),
+    "addons": (addons.task, documented.options("eks_addon")),
+    "associations": (pod_identity.task, documented.options("eks_pod_identity_association")),
+    "nodegroups": (nodegroups.task, documented.options("eks_nodegroup")),
+    "provider": (identity_provider.task, documented.options("eks_identity_provider")),
 }
 
 
@@ -56,7 +56,7 @@ class Rig(eks.Account):
         return task(self.core, self.params(spec, args), check)
 
     def info(self, **args: Any) -> info.Result:
-        return info.task(self.core, self.params(options.EKS_CLUSTER_INFO, args))
+        return info.task(self.core, self.params(documented.options("eks_cluster_info"), args))
 
     def params(self, spec: Mapping[str, Any], args: Mapping[str, Any]) -> dict[str, Any]:
         checked = ArgumentSpecValidator(spec).validate(deepcopy({"region": self.aws.region, **args}))

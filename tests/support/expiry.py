@@ -7,8 +7,9 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import run
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OPTIONS, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -23,7 +24,7 @@ def _filled(options: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
 
 def look(**options: Any) -> run.Result:
     """Judge at ``pki.NOW``, without the machine's roots."""
-    params = _filled(OPTIONS, {"now": NOW.isoformat(), "system_roots": False, **options})
+    params = _filled(documented.options("certificate_expiry_info"), {"now": NOW.isoformat(), "system_roots": False, **options})
     return run.look(Request.from_params(params), Context(environ={}, sleep=lambda _: None, now=lambda: NOW))
 
 

@@ -81,13 +81,7 @@ def plugin(kind: str, name: str) -> Any:
 
 def documentation(name: str) -> dict[str, Any]:
     """A module's DOCUMENTATION with its documentation fragments merged in, as ansible-doc shows it."""
-    document: dict[str, Any] = parse_yaml(plugin("modules", name).DOCUMENTATION)
-    for reference in document.get("extends_documentation_fragment", []):
-        fragment = reference.removeprefix("slipway.platform.")
-        file, _, attribute = fragment.partition(".")
-        source = parse_yaml(getattr(plugin("doc_fragments", file).ModuleDocFragment, (attribute or "documentation").upper()))
-        for section in ("options", "attributes"):
-            document[section] = source.get(section, {}) | document.get(section, {})
+    document: dict[str, Any] = plugin("module_utils", "_base.documented").page(name)
     return document
 
 

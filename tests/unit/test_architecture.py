@@ -102,15 +102,12 @@ def test_the_code_of_a_module_is_where_one_looks_for_it(name: str) -> None:
     said = re.search(r"^# Code: plugins/(module_utils/\S+)/task\.py$", documentation, re.MULTILINE)
     assert said, f"plugins/modules/{name}.py says below its licence where the code is: # Code: plugins/module_utils/<package>/task.py"
     package = f"ansible_collections.slipway.platform.plugins.{said[1].replace('/', '.')}"
-    task, options = importlib.import_module(f"{package}.task"), importlib.import_module(f"{package}.options")
+    task = importlib.import_module(f"{package}.task")
     code = getattr(task, name, None)
     assert code, f"plugins/{said[1]}/task.py has no function {name}"
     taken = [parameter.annotation for parameter in inspect.signature(code).parameters.values()]
     assert taken[1:3] == ["bool", "Progress"], f"{name}() takes (params, check_mode, progress)"
     action = plugin("action", name).ActionModule
-    assert action.argument_spec is getattr(options, name.upper(), None) or action.argument_spec is getattr(options, "OPTIONS", None), (
-        f"the options of {name} are OPTIONS in plugins/{said[1]}/options.py, or {name.upper()} if the package has several modules"
-    )
     assert action.work is code or vars(action)["__doc__"], f"plugins/action/{name}.py: use action(task.{name}, ...), or say in the docstring why it can't"
 
 

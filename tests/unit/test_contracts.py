@@ -11,12 +11,13 @@ from typing import Any
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import OPTIONS
+from ansible.plugins.loader import fragment_loader
+from ansible.utils.plugin_docs import get_docstring
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES
 from support.rules import for_all
 from support.steps import brought_in
-from support.tree import CHECKOUT, documentation, load_yaml, module_names, plugin, role_names, tasks_of
+from support.tree import CHECKOUT, PLUGINS, documentation, load_yaml, module_names, plugin, role_names, tasks_of
 
 ROLES = CHECKOUT / "roles"
 SHARED_TAGS = (["ingress", "observability"],)  # the gateway creates the namespace of the pages, so that check comes before either role
@@ -297,8 +298,9 @@ def test_every_module_that_needs_a_cluster_takes_the_kubeconfig_of_its_group() -
     assert members("k8s") == [name for name in module_names() if documentation(name).get("options", {}).get("kubeconfig", {}).get("required")]
 
 
-@pytest.mark.parametrize(("group", "shared"), [("aws", CONNECTION), ("registry_access", OPTIONS)])
-def test_every_module_with_the_options_of_a_group_takes_its_defaults(group: str, shared: dict[str, Any]) -> None:
+@pytest.mark.parametrize("group", ["aws", "registry_access"])
+def test_every_module_with_the_options_of_a_group_takes_its_defaults(group: str) -> None:
+    shared = documented.fragment(group)
     assert members(group) == [name for name in module_names() if set(shared) <= set(documentation(name).get("options", {}))]
 
 
@@ -320,7 +322,9 @@ def plain(options: dict[str, Any]) -> dict[str, Any]:
 
 @for_all(module_names())
 def test_a_module_takes_what_its_documentation_says(name: str) -> None:
-    written, real = plain(documentation(name).get("options", {})), plain(plugin("action", name).ActionModule.argument_spec)
+    """Ansible's own reader is the measure for ours."""
+    page = get_docstring(str(PLUGINS / f"modules/{name}.py"), fragment_loader, collection_name="slipway.platform")[0]
+    written, real = plain(page.get("options", {})), plain(plugin("action", name).ActionModule.argument_spec)
     differences = [f"{option} is documented and not taken" for option in written.keys() - real.keys()]
     differences += [f"{option} is taken and not documented" for option in real.keys() - written.keys()]
     differences += [
@@ -330,6 +334,86 @@ def test_a_module_takes_what_its_documentation_says(name: str) -> None:
         if written[option][key] != real[option][key]
     ]
     assert not differences, f"{name}: " + "; ".join(sorted(differences))
+
+
+def option_at(path: str) -> dict[str, Any]:
+    """The option that an action takes, such as ``lease.home.namespace``."""
+    module, *names = path.split(".")
+    option = {"options": plugin("action", module).ActionModule.argument_spec}
+    for name in names:
+        option = option["options"][name]
+    return option
+
+
+def paths(options: dict[str, Any], above: str) -> Iterator[str]:
+    for name, option in options.items():
+        yield f"{above}.{name}"
+        yield from paths(option.get("options", {}), f"{above}.{name}")
+
+
+def options_like(pattern: str) -> dict[str, dict[str, Any]]:
+    every = (path for name in module_names() for path in paths(documented.options(name), name))
+    found = {path: option_at(path) for path in every if re.fullmatch(pattern, path)}
+    assert found, f"no option is like {pattern}"
+    return found
+
+
+@pytest.mark.parametrize(
+    ("pattern", "rule"),
+    [
+        (r".*\.password|manifest_tree\.encrypted", "no_log"),
+        (r"\w+\.signer|debian_image\.images\.files", "mutually_exclusive"),
+        (r"score_render\.settings", "apply_defaults"),
+    ],
+)
+def test_options_have_the_rules_that_documentation_cannot_say(pattern: str, rule: str) -> None:
+    lacking = [path for path, option in options_like(pattern).items() if not option.get(rule)]
+    assert not lacking, f"{', '.join(lacking)}: add {rule} to the rules of the action"
+
+
+CONSTANTS = [
+    (r"\w+\.concurrency(?<!certificate_expiry_info.concurrency)", "default", "_clients.oci.access.CONCURRENCY"),
+    (r"\w+\.store_namespace|own_secret\w*\.store\.namespace", "default", "_data.secrets.store.model.NAMESPACE"),
+    (r"own_secret\w*\.store\.provider", "choices", "_data.secrets.stores.PROVIDERS"),
+    (r"(?!own_secret)\w+\.(home|store)\.namespace", "default", "_infra.state.documents.NAMESPACE"),
+    (r"image_sign\.forms", "choices", "_images.signing.cosign.FORMS"),
+    (r"eks_cluster\.logs", "choices", "_infra.aws.eks.state.LOG_TYPES"),
+    (r"route53_record\.records\.type", "choices", "_infra.aws.route53.records.TYPES"),
+    (r"sns_topic\.topics\.subscriptions\.protocol", "choices", "_infra.aws.sns.options.PROTOCOLS"),
+    (r"cluster_access\.access\.role", "choices", "_infra.oidc.permissions.ROLES"),
+    (r"(cluster_access|\w+\.login)\.prefix", "default", "_infra.oidc.provider.PREFIX"),
+    (r"\w+\.login\.scopes", "default", "_infra.oidc.provider.SCOPES"),
+    (r"(cluster_access|kind_cluster)\.login", "options", "_infra.oidc.provider.FIELDS"),
+    (r"evidence\.checks", "choices", "_operations.verify.run.CHECKS"),
+    (r"evidence\.checks", "default", "_operations.verify.run.DEFAULT"),
+    (r"one_off\.deadline", "default", "_ui.cli.one_off.SECONDS"),
+]
+
+
+def constant(name: str) -> Any:
+    module, _, attribute = name.rpartition(".")
+    return getattr(plugin("module_utils", module), attribute)
+
+
+@pytest.mark.parametrize(("pattern", "key", "name"), CONSTANTS)
+def test_documentation_agrees_with_the_constants_of_the_core(pattern: str, key: str, name: str) -> None:
+    def listed(value: Any) -> Any:
+        return value if isinstance(value, str | int) else list(value)
+
+    for path, option in options_like(pattern).items():
+        assert listed(option[key]) == listed(constant(name)), f"{path}: its {key} and {name} differ"
+
+
+def test_documentation_agrees_with_what_follows_from_constants() -> None:
+    assert option_at("image_sign.forms")["default"] == [constant("_images.signing.cosign.BUNDLE")]
+    of_programs = {*constant("_delivery.promotion.statements.RECORDS"), "slept"}
+    of_people = [name for name in constant("_delivery.promotion.statements.FIELDS") if name not in of_programs]
+    assert option_at("promotion_statement.statements.type")["choices"] == of_people
+
+
+@pytest.mark.parametrize("name", [name for name in module_names() if "__main__" in (PLUGINS / f"modules/{name}.py").read_text()])
+def test_a_module_for_the_background_has_no_options_from_fragments(name: str) -> None:
+    assert documented.own_options(plugin("modules", name).DOCUMENTATION) == documented.options(name)
 
 
 @for_all(module_names())

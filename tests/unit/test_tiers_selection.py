@@ -29,12 +29,17 @@ PROJECT = {
     "roles/web/tasks/main.yml": "",
     "molecule/web/molecule.yml": "",
     "molecule/web/vars.yml": "molecule_needs: []\n",
-    "plugins/action/web.py": 'ActionModule = action("_web.task.web", "_web.options.WEB")\n',
-    "plugins/modules/web.py": "",
+    "plugins/action/web.py": 'ActionModule = action("_web.task.web")\n',
+    "plugins/modules/web.py": 'A = """\nextends_documentation_fragment:\n  - slipway.platform.shared.part\nnotes: slipway.platform.other:\n"""',
+    "plugins/modules/alike.py": "\nextends_documentation_fragment: [slipway.platform.gone, slipway.platform.listed]\n",
+    "plugins/modules/read.py": "",
+    "plugins/modules/other.py": "\nextends_documentation_fragment: [slipway.platform.other]\n",
+    "plugins/action/other.py": "",
+    **{f"plugins/doc_fragments/{name}.py": "" for name in ("shared", "listed", "read", "other")},
     "plugins/lookup/down.py": "",
     "plugins/filter/nice.py": "",
-    f"{CORE}/_web/task.py": 'HINT = "playbooks/down.yml"\n',
-    f"{CORE}/_web/options.py": "",
+    f"{CORE}/_web/task.py": 'from . import options\nHINT = "playbooks/down.yml"\n',
+    f"{CORE}/_web/options.py": '{"like": "alike.tree"}, {"like": "other"}, documented.options("read"), documented.fragment("read.part")',
     f"{CORE}/_web/computed.py": "",
     "docs/read.md": "",
     "docs/other.md": "",
@@ -59,12 +64,13 @@ def project():
 
 def test_a_suite_is_selected_by_what_it_runs_and_not_by_what_its_texts_point_to(project):
     of_web = {"roles/web/tasks/main.yml", "molecule/web/molecule.yml", "molecule/web/vars.yml"}
-    of_none = {"dev.yml", "playbooks/down.yml", "roles/db/README.md", "plugins/modules/web.py", "docs/other.md"}
+    of_none = {"dev.yml", "playbooks/down.yml", "roles/db/README.md", "docs/other.md"}
+    of_none |= {f"plugins/{kind}/other.py" for kind in ("action", "modules", "doc_fragments")}
     expected = {path: set() if path in of_none else {"web"} if path in of_web else {"shop"} for path in PROJECT}
     assert {path: names(project.selected([path])) for path in PROJECT} == expected
 
 
-@pytest.mark.parametrize("path", [f"{CORE}/_web/options.py", "roles/db/files/main.go", "playbooks/middle.yml"])
+@pytest.mark.parametrize("path", [f"{CORE}/_web/options.py", "roles/db/files/main.go", "playbooks/middle.yml", "plugins/doc_fragments/shared.py"])
 def test_a_removed_file_selects_the_suites_that_miss_it(path):
     assert names(selection({name: text for name, text in PROJECT.items() if name != path}).selected([path])) == {"shop"}
 
@@ -105,7 +111,7 @@ def test_imports_are_followed_however_they_are_written():
     ],
 )
 def test_lint_names_what_only_a_linter_reads(path, said):
-    rows = ROWS | {"linter": {"command": "lint", "reads": ["*"], "runs": ["playbooks/down.yml", f"{CORE}/_web/computed.py"], "cost": 1}}
+    rows = ROWS | {"linter": {"command": "lint", "reads": ["*"], "runs": ["playbooks/down.yml", "plugins/action", f"{CORE}/_web/computed.py"], "cost": 1}}
     assert list(gaps.gaps(selection(PROJECT, rows))) == []
     assert [each.partition(":")[0] for each in gaps.gaps(selection(PROJECT | {path: ""}, rows))] == [said]
     assert list(gaps.gaps(selection(PROJECT, rows, {"gone.py": []}))) == ["gone.py matches no file: correct or remove it"]

@@ -13,8 +13,9 @@ from typing import Any, NamedTuple, Protocol
 Option = dict[str, Any]
 """An option of an argument spec of Ansible, with some additions.
 
-``like``: the option of a module or role whose keys it has. ``keys``: a tuple or dataclass that has their names.
-``more``: further keys, or changes to some. ``optional``: none of them is required.
+``like``: the option of a module (``manifest_tree.tree``), a role or the core whose keys it has.
+``keys``: a tuple or dataclass that has their names. ``more``: further keys, or changes to some.
+``optional``: none of them is required.
 """
 Variables = Mapping[str, tuple[str, Option]]
 """The description and the option of each variable. Settings get their type and default from ``Settings``."""

@@ -22,7 +22,7 @@ ACTION = """
 from dataclasses import make_dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
 
 def work(params, check_mode, progress):
     for step in range(50):
@@ -34,7 +34,9 @@ def work(params, check_mode, progress):
     values = {"changed": True, "objects": objects, "warnings": ["mind the gap"], "diff": {"before": "a\\n", "after": "b\\n"}}
     return make_dataclass("Result", values)(**values)
 
-ActionModule = action(work, {"broken": {"type": "bool"}})
+class ActionModule(CoreAction):
+    argument_spec = {"broken": {"type": "bool"}}
+    work = staticmethod(work)
 """
 OURS = """
 - name: Deploy the shop

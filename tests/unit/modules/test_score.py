@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from support.actions import run
 from support.score import DELIVERED, DIGEST, GATEWAY, GOLDEN, POSTGRES, REDIS, dump, images
 
@@ -72,10 +73,10 @@ def test_render_without_an_image() -> None:
 
 
 def test_settings_have_the_defaults_of_the_core() -> None:
-    from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs, options
+    from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs
 
     core = inputs.settings("", "")
-    for name, option in options.SETTINGS.items():
+    for name, option in documented.options("score_render")["settings"]["options"].items():
         default = option.get("default", None if name != "part_of" else "")
         assert (tuple(default) if isinstance(default, list) else default) in (getattr(core, name), None), name
 

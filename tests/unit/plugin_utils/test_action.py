@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import action, end_with_the_run
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, end_with_the_run
 from support.actions import run_action
 
 # A parent that forks a worker as Ansible does, and waits; the worker says when it is ready, and what it must not live to say.
@@ -74,7 +74,7 @@ def work(params: dict[str, Any], check_mode: bool, progress: Progress) -> Found:
     return Found()
 
 
-Action = action(work, {"fails": {"type": "bool"}})
+Action = type("Action", (CoreAction,), {"work": staticmethod(work), "argument_spec": {"fails": {"type": "bool"}}})
 
 
 def test_text_of_others_is_shown_and_never_obeyed(capsys: pytest.CaptureFixture[str]) -> None:

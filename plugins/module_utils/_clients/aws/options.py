@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options that all modules for AWS share; doc_fragments/aws.py documents them."""
+"""Convert the options that all modules for AWS share; doc_fragments/aws.py documents them."""
 
 from __future__ import annotations
 
@@ -12,17 +12,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 
-CONNECTION: dict[str, Any] = {
-    "region": {"type": "str", "required": True},
-    "profile": {"type": "str", "default": ""},
-    "endpoint_url": {"type": "str", "default": ""},
-    "endpoint_urls": {"type": "dict", "default": {}},
-    "attempts": {"type": "int", "default": 8},
-}
-TAGS: dict[str, Any] = {
-    "tags": {"type": "dict", "default": {}},
-    "purge_tags": {"type": "bool", "default": False},
-}
 _REGION = re.compile(r"[a-z]{2}(-[a-z]+)+-\d")
 
 

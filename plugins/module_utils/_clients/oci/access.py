@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.messages import Transport
@@ -23,22 +24,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.regi
 
 CONCURRENCY = 32
 MOST_AT_ONCE = 128
-_CREDENTIAL = {
-    "registry": {"type": "str", "required": True},
-    "username": {"type": "str", "required": True},
-    "password": {"type": "str", "required": True, "no_log": True},
-}
-OPTIONS: dict[str, Any] = {
-    "ca_file": {"type": "path"},
-    **tls.OPTIONS,
-    "auth_file": {"type": "path"},
-    "aws_profile": {"type": "str", "default": ""},
-    "credentials": {"type": "list", "elements": "dict", "default": [], "options": _CREDENTIAL},
-    "plain_http": {"type": "list", "elements": "str", "default": []},
-    "concurrency": {"type": "int", "default": CONCURRENCY},
-    "request_timeout": {"type": "int", "default": 30},
-    "deadline": {"type": "int", "default": 1800},
-}
+
+
+def defaults() -> dict[str, Any]:
+    """Return the default of each option for the access to registries."""
+    return documented.defaults(documented.fragment("registry_access"))
+
 
 Connect = Callable[[str], Registry]
 

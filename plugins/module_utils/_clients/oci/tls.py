@@ -18,7 +18,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import trust
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import DOCKER_HUB
 
-OPTIONS: dict[str, Any] = {"client_cert": {"type": "path"}, "client_key": {"type": "path"}}
 _MACHINE = (Path("/etc/containers/certs.d"), Path("/etc/docker/certs.d"))
 
 

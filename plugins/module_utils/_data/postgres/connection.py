@@ -16,32 +16,13 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import InPod, Login, Pod, in_pod
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import NAMESPACE
 
 # The pod in which psql runs, and the login. Documented in the fragments ``postgres_server`` and ``postgres_server.login``.
-POD: dict[str, Any] = {
-    "kubeconfig": {"type": "path", "required": True},
-    "namespace": {"type": "str", "default": "postgres"},
-    "pod": {"type": "str", "default": "postgres-0"},
-}
-ADMINISTRATOR: dict[str, Any] = {
-    "host": {"type": "str", "required": True},
-    "port": {"type": "int", "default": 5432},
-    "secret_arn": {"type": "str", "required": True},
-    "ca_file": {"type": "str", "required": True},
-}
-OPTIONS: dict[str, Any] = {
-    **POD,
-    "administrator": {"type": "dict", "options": ADMINISTRATOR},
-    "store_namespace": {"type": "str", "default": NAMESPACE},
-    **CONNECTION,
-    "region": {"type": "str", "default": ""},
-}
 
 
 @dataclass(frozen=True)
@@ -53,12 +34,12 @@ class Way:
 
 
 def pod(params: dict[str, Any]) -> Pod:
-    """Convert the options ``POD``. The container has the name of the image that contains ``psql``."""
+    """Convert the options of the fragment ``postgres_server``. The container has the name of the image that contains ``psql``."""
     return Pod(Path(params["kubeconfig"]), params["namespace"], params["pod"])
 
 
 def way(params: dict[str, Any]) -> Way:
-    """Convert the options ``OPTIONS``."""
+    """Convert the options of the fragments ``postgres_server`` and ``postgres_server.login``."""
     given = params["administrator"]
     if given is None:
         return Way(pod(params))

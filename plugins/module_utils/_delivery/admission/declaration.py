@@ -56,7 +56,7 @@ def _at(value: Any, path: tuple[str, ...]) -> str:
 _VARIABLES: Variables = {
     "slipway_admission": (
         "Makes the cluster admit only released images, and these C(images), beside the services.",
-        {"like": "_delivery.admission.options.ADMISSION"},
+        {"like": "serving_admit.admission"},
     ),
 }
 FEATURE = Feature(_VARIABLES, reads={"slipway_admission": {}}, mistakes=mistakes, view={"admission": view})

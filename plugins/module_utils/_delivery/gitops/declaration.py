@@ -11,11 +11,15 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, values
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.options import is_on
 
 ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=CancelHealthCheckOnNewRevision=true")
 """For kustomize-controller. By default, it looks at a dependency twice a minute, and a correction waits for the pods that it should replace."""
 _LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
+
+
+def is_on(value: object) -> bool:
+    """Read a switch of ``tree`` as Ansible does, for those who get it as the inventory has it."""
+    return str(value).lower() in ("true", "yes", "on", "y", "t", "1")
 
 
 def installs(settings: SettingsLike) -> bool:
@@ -101,6 +105,6 @@ def _obstacle(item: Mapping[str, Any]) -> str:
 
 
 _VARIABLES: Variables = {
-    "slipway_tree": ("Folder for the manifests of a cluster that pulls them.", {"like": "_delivery.gitops.options.OPTIONS.tree", "optional": True}),
+    "slipway_tree": ("Folder for the manifests of a cluster that pulls them.", {"like": "manifest_tree.tree", "optional": True}),
 }
 FEATURE = Feature(_VARIABLES, conflicts=conflicts, charts=chart)

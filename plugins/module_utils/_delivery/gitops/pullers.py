@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.options import is_on
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.declaration import is_on
 
 FIRST = (
     "AuthorizationPolicy",

@@ -8,7 +8,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.feature imp
 
 _PATH: Option = {"type": "path"}
 _VAULT: Option = {"like": "_clients.vault.settings.VARIABLE"}
-_SIGNER: Option = {"like": "_images.signing.options.SIGNER", "more": {"vault": _VAULT}}
+_SIGNER: Option = {"like": "image_sign.signer", "more": {"vault": _VAULT}}
 _VARIABLES: Variables = {
     "promotion_from": ("Source of promoted images, as C(registry) or C(registry/folder). Defaults to C(promotion_to).", TEXT),
     "promotion_to": ("Destination of promoted images. Defaults to the environment's registry.", TEXT),
@@ -17,7 +17,7 @@ _VARIABLES: Variables = {
     "promotion_moving_tags": ("Tags that follow each promotion, such as V(stable).", TEXTS),
     "promotion_policy": ("File with the gates. Defaults to C(policy.yml) in the inventory's folder.", _PATH),
     "promotion_ledger": ("Cache of the ledger. Defaults to C(ledger.jsonl) in C(slipway_state_dir).", _PATH),
-    "promotion_environments": ("Other environments that gates and C(status.yml) read.", {"like": "_delivery.promotion.options.PROMOTION_STATUS.environments"}),
+    "promotion_environments": ("Other environments that gates and C(status.yml) read.", {"like": "promotion_status.environments"}),
     "promotion_signer": ("Key that signs the environment's records.", _SIGNER),
     "promotion_builder": ("Key that signs built images. Defaults to C(promotion_signer).", _SIGNER),
 }

@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import OPTIONS, Connect, Registries, access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, Registries, access, defaults
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, policy, rejected
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, Candidate, Facts, Verdict
@@ -49,7 +49,7 @@ class Rejections:
     def of(cls, option: Mapping[str, Any]) -> Rejections:
         """Convert the option ``rejections``. Raise ``InvalidInput`` if the policy has mistakes, since its list is unknown then."""
         rules, trust = _rules(Path(option["policy"]), bool(option.get("unchecked"))) if option.get("policy") else (None, None)
-        reached = {name: option.get(name) or _LIMITS.get(name) or each.get("default") for name, each in OPTIONS.items()}
+        reached = {name: option.get(name) or _LIMITS.get(name) or default for name, default in defaults().items()}
         registries = tuple(filter(None, option.get("registries") or ()))
         return cls(option["environment"], rules, trust, registries, option.get("source") or "", bool(option.get("unchecked")), reached)
 

@@ -9,12 +9,12 @@ from collections.abc import Callable, Iterator, Mapping
 from ipaddress import ip_address
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import Fault
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import disk, quantity
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.options import SETTINGS
 
 SettingFault = tuple[KeyPath, Fault, bool]
 """The keys of a value, its fault, and whether no pod would start with it. Otherwise it is valid, but probably not meant."""
@@ -54,7 +54,8 @@ def faults(settings: Mapping[str, Any]) -> Iterator[SettingFault]:
                 yield path, fault, True
     for kind in ("requests", "limits", "quota"):
         yield from of_amounts(kind, settings.get(kind))
-    yield from _above_limit(*(settings.get(kind, SETTINGS[kind]["default"]) for kind in ("requests", "limits")))
+    defaults = documented.defaults(documented.options("score_render")["settings"]["options"])
+    yield from _above_limit(*(settings.get(kind, defaults[kind]) for kind in ("requests", "limits")))
 
 
 def of_amounts(kind: str, amounts: Any) -> Iterator[SettingFault]:

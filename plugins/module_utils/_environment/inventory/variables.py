@@ -5,13 +5,13 @@
 from __future__ import annotations
 
 import importlib
-import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, TEXTS, Feature, Option, Variables
@@ -29,14 +29,14 @@ _COMMON: Variables = {
     "slipway_guest_of": ("Environment whose embedded cluster and registry this one uses, behind its gateway. C(./slipway local add-prod) sets that up.", {}),
     "slipway_namespace": ("Namespace of the services.", {}),
     "slipway_domain": ("The host name of a service is its name below this domain, unless its item sets C(host).", {}),
-    "slipway_services": ("Services, with the settings that differ from their C(score.yaml).", {"like": "_delivery.score.options.SERVICES.services"}),
+    "slipway_services": ("Services, with the settings that differ from their C(score.yaml).", {"like": "score_info.services"}),
     "slipway_secrets": ("Names of secrets, never values.", {"like": "secrets_wanted"}),
-    "slipway_resources": ("Resources that exist already, such as a database.", {"like": "_delivery.score.options.SERVICES.resources"}),
+    "slipway_resources": ("Resources that exist already, such as a database.", {"like": "score_info.resources"}),
     "slipway_project_dir": ("Base folder for the relative paths of services and charts.", {}),
     "slipway_images_lock": ("File with the digests of images that services name by tag. Defaults to C(images.lock.yml) in the project.", {}),
     "slipway_state_dir": ("Folder for the environment's files on this machine.", {}),
     "slipway_state_namespace": ("Namespace of the environment's state and Lease.", {}),
-    "slipway_lease_wait": ("Seconds to wait for another run that is changing the environment.", {"like": "_infra.state.options.LEASE.wait"}),
+    "slipway_lease_wait": ("Seconds to wait for another run that is changing the environment.", {"like": "lease.wait"}),
     "slipway_purge": ("Whether C(teardown.yml) also removes the data that it would keep.", {"type": "bool", "default": False}),
     STRICT: ("Whether a probable mistake in the inventory stops a run. Otherwise it is a warning.", {"type": "bool", "default": False}),
     OWN: ("Names of your own variables that resemble Slipway's, with C(*) for any text. They are not checked.", TEXTS),
@@ -50,14 +50,14 @@ _COMMON: Variables = {
     "aws_cluster_environment": ("Common name of the environments that share a cluster.", {}),
     "aws_registry_environment": ("Common name of the environments that share a registry.", {}),
     "observability_more_namespaces": ("Namespaces to observe besides the environment's own, on an existing or shared cluster.", {"elements": "str"}),
-    "promotion_checks": ("Checks after a promotion.", {"like": "_operations.verify.options.OPTIONS.checks", "default": ["network", "admission"]}),
+    "promotion_checks": ("Checks after a promotion.", {"like": "evidence.checks", "default": ["network", "admission"]}),
 }
 
 # Inputs whose keys the role leaves to a module.
 _INNER: Mapping[str, Option] = {
-    "eks_nodegroups": {"like": "_infra.aws.eks.options.EKS_NODEGROUP.nodegroups"},
-    "eks_addons": {"like": "_infra.aws.eks.options.EKS_ADDON.addons", "more": {"policies": TEXTS, "service_account": TEXT}},
-    "release_settings": {"like": "_delivery.score.options.SCORE_RENDER.settings"},
+    "eks_nodegroups": {"like": "eks_nodegroup.nodegroups"},
+    "eks_addons": {"like": "eks_addon.addons", "more": {"policies": TEXTS, "service_account": TEXT}},
+    "release_settings": {"like": "score_render.settings"},
 }
 
 SETTINGS = tuple(DEFAULTS)
@@ -104,12 +104,12 @@ class Catalogue:
         return [name for name in self.options if name not in self.derived]
 
     def option(self, name: str) -> Option:
-        """Return the option of a variable with all its keys. Only this imports the options of modules, which takes time."""
+        """Return the option of a variable with all its keys. Only this reads the documentation of modules, which takes time."""
         return self._whole(self.options[name]) | {"required": False}
 
     def _whole(self, option: Option) -> Option:
         if "like" in option:
-            option = {**(self.options.get(option["like"]) or _imported(option["like"])), **option}
+            option = {**(self.options.get(option["like"]) or _like(option["like"])), **option}
         names = _imported(option["keys"]) if "keys" in option else ()
         known = option.get("options") or {name: {"type": "raw"} for name in getattr(names, "__dataclass_fields__", names)}
         inner = known | {name: known.get(name, {}) | each for name, each in option.get("more", {}).items()}
@@ -117,11 +117,16 @@ class Catalogue:
         return option | ({"options": {name: self._whole(each) | optional for name, each in inner.items()}} if inner else {})
 
 
+def _like(name: str) -> Any:
+    """Return the option of a module, such as ``manifest_tree.tree``, or one that the core declares."""
+    module, _, option = name.partition(".")
+    return _imported(name) if name.startswith("_") else documented.options(module)[option]
+
+
 def _imported(name: str) -> Any:
-    """Return a constant or class of the core, or an entry of it: ``_delivery.gitops.options.OPTIONS.tree``."""
-    module, constant, key = re.split(r"\.([A-Z]\w*)\.?", name)
-    found = getattr(importlib.import_module(f"{PACKAGE}.{module}"), constant)
-    return found[key] if key else found
+    """Return a constant or class of the core, such as ``_operations.backup.settings.VARIABLE``."""
+    module, _, constant = name.rpartition(".")
+    return getattr(importlib.import_module(f"{PACKAGE}.{module}"), constant)
 
 
 def _set_in(file: Path) -> Iterator[str]:

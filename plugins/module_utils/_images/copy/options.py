@@ -9,45 +9,10 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import OPTIONS, Access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.referrers import tag_of
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Request
-
-IMAGE_INFO: dict[str, Any] = {
-    "images": {"type": "list", "elements": "str", "required": True},
-    "tags": {"type": "bool", "default": False},
-    "referrers": {"type": "bool", "default": True},
-    **OPTIONS,
-}
-_IMAGE = {
-    "source": {"type": "str", "required": True},
-    "destination": {"type": "str", "required": True},
-    "tags": {"type": "list", "elements": "str", "default": []},
-}
-IMAGE_PROMOTE: dict[str, Any] = {
-    "images": {"type": "list", "elements": "dict", "required": True, "options": _IMAGE},
-    "referrers": {"type": "str", "choices": ["carry", "require", "ignore"], "default": "carry"},
-    "immutable": {"type": "bool", "default": True},
-    "moving_tags": {"type": "list", "elements": "str", "default": []},
-    "publish": {"type": "str", "choices": ["all", "fixed", "none"], "default": "all"},
-    **OPTIONS,
-}
-
-_IMPORTED = {
-    "image": {"type": "str", "required": True},
-    "repository": {"type": "str", "required": True},
-    "services": {"type": "list", "elements": "str", "default": []},
-    "digest": {"type": "str", "default": ""},
-}
-IMAGE_IMPORT: dict[str, Any] = {
-    "images": {"type": "list", "elements": "dict", "required": True, "options": _IMPORTED},
-    "registry": {"type": "str", "required": True},
-    "lock": {"type": "path", "required": True},
-    "refresh": {"type": "list", "elements": "str", "default": []},
-    "copied_from": {"type": "str", "default": ""},
-    **OPTIONS,
-}
 
 
 def request(params: Mapping[str, Any], access: Access, check_mode: bool) -> Request:

@@ -48,21 +48,21 @@ _ACM = dict.fromkeys(("arn", "name", "certificate", "certificate_file", "key_fil
 _VARIABLES: Variables = {
     "certificates_endpoints": ("Further servers whose certificates C(certificates.yml) checks.", _ENDPOINTS),
     "certificates_files": ("Further files to check.", {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"}),
-    "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "_infra.certificates.expiry.options.OPTIONS.kubernetes"}),
-    "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "_infra.certificates.expiry.options.OPTIONS.cluster"}),
-    "certificates_aws": ("Further regions of AWS to check.", {"like": "_infra.certificates.expiry.options.OPTIONS.aws"}),
+    "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "certificate_expiry_info.kubernetes"}),
+    "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "certificate_expiry_info.cluster"}),
+    "certificates_aws": ("Further regions of AWS to check.", {"like": "certificate_expiry_info.aws"}),
     "certificates_acm": ("Certificates to import into ACM after each renewal.", {"elements": "dict", "options": _ACM}),
     "certificates_ca_file": ("Authorities to trust besides those of the machine. Defaults to the environment's own.", {}),
     "certificates_exclude": (
         "Shell patterns for certificates to leave out: names of rows, hosts, objects, files or folders.",
         {"type": "list", "elements": "str"},
     ),
-    "certificates_thresholds": ("Time left at which a certificate gets a warning, or is critical.", {"like": "_infra.certificates.expiry.options.THRESHOLDS"}),
+    "certificates_thresholds": ("Time left at which a certificate gets a warning, or is critical.", {"like": "certificate_expiry_info.thresholds"}),
 }
 _LISTS = [f"certificates_{name}" for name in ("endpoints", "files", "kubernetes", "cluster", "aws", "acm")]
 FEATURE = Feature(
     _VARIABLES,
-    inputs={"ingress_acme": {"more": {"challenge": {"like": "_infra.certificates.acme.options.OPTIONS.challenge"}}}},
+    inputs={"ingress_acme": {"more": {"challenge": {"like": "acme_certificate.challenge"}}}},
     reads={**dict.fromkeys(_LISTS, ()), "certificates_ca_file": ""},
     view={"certificate_sources": sources},
 )

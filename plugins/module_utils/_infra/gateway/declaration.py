@@ -34,5 +34,5 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
         yield from gateway_spec.mistakes(settings.ingress_gateway)
 
 
-_INPUTS = {"ingress_gateway": {"like": "_infra.gateway.options.OPTIONS.gateway", "optional": True}}
+_INPUTS = {"ingress_gateway": {"like": "gateway_info.gateway", "optional": True}}
 FEATURE = Feature(inputs=_INPUTS, conflicts=conflicts, view={"gateway": view})

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The options of the modules kind_node_image, kind_cluster and kind_certificates, and their conversion to requests."""
+"""Convert the options of kind_node_image, kind_cluster and kind_certificates to requests."""
 
 from __future__ import annotations
 
@@ -13,75 +13,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients import p
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import config, node_image, pod_network, renewal, upgrade, volumes
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Registry, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import provider
-
-KIND_NODE_IMAGE: dict[str, Any] = {
-    "files": {"type": "path", "required": True},
-    "kubernetes_version": {"type": "str", "required": True},
-    "suite": {"type": "str", "default": "bookworm"},
-    "image": {"type": "str", "default": ""},
-    "upstream": {"type": "str", "default": ""},
-    "directory": {"type": "path"},
-    "snapshots": {"type": "bool", "default": False},
-}
-
-_NODE = {
-    "role": {"type": "str", "required": True, "choices": ["control-plane", "worker"]},
-    "zone": {"type": "str", "default": ""},
-    "labels": {"type": "dict", "default": {}},
-}
-_PORT = {"host": {"type": "int", "required": True}, "node": {"type": "int", "required": True}}
-_POD_NETWORK = {
-    "image": {"type": "str", "required": True},
-    "archive": {"type": "path", "default": ""},
-    "manifest": {"type": "path", "required": True},
-}
-_VOLUMES = {
-    "image": {"type": "str", "required": True},
-    "archive": {"type": "path", "default": ""},
-    "manifest": {"type": "path", "default": ""},
-}
-_UPGRADE = {
-    "version": {"type": "str", "required": True},
-    "images": {"type": "path", "default": ""},
-    "programs": {"type": "dict", "default": {}},
-}
-_REGISTRY = {"host": {"type": "str", "required": True}, "endpoint": {"type": "str", "required": True}, "ca_file": {"type": "path"}}
-
-KIND_CLUSTER: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "directory": {"type": "path", "required": True},
-    "kubeconfig": {"type": "path", "required": True},
-    "kubectl_link": {"type": "path"},
-    "image": {"type": "str", "default": ""},
-    "kind": {"type": "path", "default": ""},
-    "kubectl": {"type": "path", "default": ""},
-    "nodes": {"type": "list", "elements": "dict", "options": _NODE, "default": []},
-    "ports": {"type": "list", "elements": "dict", "options": _PORT, "default": []},
-    "api_port": {"type": "int", "default": 16443},
-    "pod_subnet": {"type": "str", "default": "10.244.0.0/16"},
-    "service_subnet": {"type": "str", "default": "10.96.0.0/16"},
-    "registries": {"type": "list", "elements": "dict", "options": _REGISTRY, "default": []},
-    "audit_policy": {"type": "path", "default": ""},
-    "token_webhook": {"type": "path"},
-    "network_policy": {"type": "str", "choices": ["", "enforced", "observed"], "default": ""},
-    "pod_network": {"type": "dict", "options": _POD_NETWORK},
-    "volumes": {"type": "dict", "options": _VOLUMES},
-    "snapshots": {"type": "dict", "options": _VOLUMES},
-    "upgrade": {"type": "dict", "options": _UPGRADE},
-    "login": {"type": "dict", "options": provider.OPTIONS},
-    "timeout": {"type": "int", "default": 180},
-}
-
-KIND_CERTIFICATES: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "kubeconfig": {"type": "path", "required": True},
-    "renew": {"type": "str", "choices": ["none", "due", "all"], "default": "due"},
-    "directory": {"type": "path"},
-    "timeout": {"type": "int", "default": 120},
-}
-
-KIND_CLUSTER_CONSTRAINTS: dict[str, Any] = {"required_if": [("state", "present", ("image", "kind", "kubectl", "nodes", "audit_policy"))]}
 
 
 def node_image_request(params: Mapping[str, Any]) -> node_image.Request:

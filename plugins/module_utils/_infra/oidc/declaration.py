@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.feature imp
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import permissions, provider
 
 _SERVICES = ("services_client_id", "services_secret")
-_FIELDS = (*provider.OPTIONS, "access", *_SERVICES)
+_FIELDS = (*provider.FIELDS, "access", *_SERVICES)
 
 
 def login(settings: SettingsLike) -> dict[str, Any]:
@@ -85,8 +85,8 @@ _VARIABLES: Variables = {
     "slipway_login": (
         "OpenID Connect provider of the company, and the permissions of its groups.",
         {
-            "like": "_infra.oidc.options.OPTIONS.login",
-            "more": {"access": {"like": "_infra.oidc.options.OPTIONS.access"}, "services_client_id": TEXT, "services_secret": TEXT},
+            "like": "cluster_access.login",
+            "more": {"access": {"like": "cluster_access.access"}, "services_client_id": TEXT, "services_secret": TEXT},
         },
     ),
 }

@@ -20,16 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 PREFIX = "sso:"
 """Separates the provider's users and groups from those of Kubernetes."""
 SCOPES = ("email", "profile")
-OPTIONS: dict[str, Any] = {
-    "issuer_url": {"type": "str", "required": True},
-    "client_id": {"type": "str", "required": True},
-    "username_claim": {"type": "str", "default": "sub"},
-    "groups_claim": {"type": "str", "default": "groups"},
-    "prefix": {"type": "str", "default": PREFIX},
-    "required_claims": {"type": "dict", "default": {}},
-    "scopes": {"type": "list", "elements": "str", "default": list(SCOPES)},
-    "ca_file": {"type": "path"},
-}
+FIELDS = ("issuer_url", "client_id", "username_claim", "groups_claim", "prefix", "required_claims", "scopes", "ca_file")
 """Suboptions of the option ``login`` of modules."""
 
 
@@ -48,8 +39,8 @@ class Provider:
 
 
 def read(settings: Mapping[str, Any]) -> Provider:
-    """Return the provider of an inventory or a task, with the fields of ``OPTIONS``. Raise ``InvalidInput`` for the first that can't be right."""
-    given = {name: value for name, value in settings.items() if name in OPTIONS and value not in (None, "")}
+    """Return the provider of an inventory or a task, from its ``FIELDS``. Raise ``InvalidInput`` for the first that can't be right."""
+    given = {name: value for name, value in settings.items() if name in FIELDS and value not in (None, "")}
     for name in ("issuer_url", "client_id"):
         if name not in given:
             raise InvalidInput(f"{name} is missing; write what your provider shows for this client")

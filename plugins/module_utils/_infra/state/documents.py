@@ -25,15 +25,6 @@ FORMAT = stored.Format("document of an environment")
 TYPE = "slipway.platform/document"
 NAMESPACE = "kube-system"
 """Every cluster has it from the start, and those who may change a service can't write to it."""
-OPTION: dict[str, Any] = {
-    "type": "dict",
-    "options": {
-        "kubeconfig": {"type": "path", "default": ""},
-        "namespace": {"type": "str", "default": NAMESPACE},
-        "environment": {"type": "str", "required": True},
-    },
-}
-"""The option ``store`` of modules; playbooks pass ``slipway.store``."""
 _ENVIRONMENT, _GROUP, _NAME = (f"slipway.platform/document-{part}" for part in ("environment", "group", "name"))
 
 

@@ -8,15 +8,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import opened
-
-OPTION: dict[str, Any] = {"site": {"type": "dict", "required": True}}
-"""The lookup ``site`` returns it. Documented in the fragment ``site``."""
 
 
 def context_of(option: Mapping[str, Any], progress: Progress, with_store: bool = True, check_mode: bool = False) -> BackupContext:
@@ -24,7 +21,8 @@ def context_of(option: Mapping[str, Any], progress: Progress, with_store: bool =
     store = opened(Given.of(option["backups"]), progress, check_mode) if with_store else None
     if store and option.get("history"):
         store = store.at(option["history"])
-    defaults = {name: each.get("default") for name, each in connection.OPTIONS.items()}
+    of_server = documented.fragment("postgres_server") | documented.fragment("postgres_server.login")
+    defaults = documented.defaults(of_server)
     state = option["state"]
     params = {**defaults, **option["aws"], **option, "kubeconfig": state["kubeconfig"]}
     return BackupContext(state["environment"], Path(state["kubeconfig"]), Results.among(option["results"]).by_role, store, progress, params)

@@ -25,7 +25,7 @@ _VARIABLES: Variables = {
     ),
     "slipway_clone": (
         "Environments whose data C(clone.yml) may copy into this one, and the masks for it.",
-        {"like": "_operations.backup.clone.options.VARIABLE"},
+        {"like": "backup_clone.settings"},
     ),
 }
 FEATURE = Feature(_VARIABLES, view={"saves_files": saves_files})

@@ -20,8 +20,6 @@ NAME = "slipway_backups"
 FOLDER = ".slipway-backups"
 """Holds the default store of each environment, in the project."""
 
-OPTION: dict[str, Any] = {"backups": {"type": "dict", "required": True}}
-
 
 def _texts(*names: str) -> dict[str, Any]:
     return {name: {"type": "str"} for name in names}

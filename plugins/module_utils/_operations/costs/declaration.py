@@ -7,6 +7,6 @@ from __future__ import annotations
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import Feature, Variables
 
 _VARIABLES: Variables = {
-    "slipway_prices": ("Your own prices for C(costs.yml), in dollars a month.", {"like": "_operations.costs.options.OPTIONS.prices"}),
+    "slipway_prices": ("Your own prices for C(costs.yml), in dollars a month.", {"like": "cost_info.prices"}),
 }
 FEATURE = Feature(_VARIABLES)

@@ -60,11 +60,8 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
 
 
 _INPUTS: Mapping[str, Option] = {
-    **{
-        f"observability_{name}": {"like": f"_operations.observability.options.OBSERVABILITY_STACK_INFO.{name}"}
-        for name in ("prometheus", "loki", "otlp", "jaeger", "grafana")
-    },
-    "observability_receivers": {"like": "_operations.observability.options.OPTIONS.receivers"},
-    "observability_tolerations": {"like": "_operations.observability.options.OBSERVABILITY_CLUSTER_INFO.tolerations"},
+    **{f"observability_{name}": {"like": f"observability_stack_info.{name}"} for name in ("prometheus", "loki", "otlp", "jaeger", "grafana")},
+    "observability_receivers": {"like": "observability_config.receivers"},
+    "observability_tolerations": {"like": "observability_cluster_info.tolerations"},
 }
 FEATURE = Feature(inputs=_INPUTS, conflicts=conflicts, view={"stack": view, "scrapers": scrapers})

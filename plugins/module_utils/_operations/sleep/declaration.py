@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import refusal
-from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, TEXTS, EnvironmentLike, Feature, SettingsLike, Variables
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.sleep.setting import Setting
 
@@ -50,10 +50,11 @@ def _puller(environment: EnvironmentLike) -> dict[str, str]:
     return {"api_version": api_version, "kind": kind, "namespace": tree.get("namespace") or namespace, "name": f"slipway-{environment.name}"}
 
 
+_AWAKE = {"type": "dict", "options": {"days": TEXTS, "from": {"type": "raw"}, "to": {"type": "raw"}, "zone": TEXT}}
 _VARIABLES: Variables = {
     "slipway_sleep": (
         "Whether C(sleep.yml) may stop the environment, and the hours in which a schedule keeps it awake.",
-        {"like": "_operations.sleep.options.VARIABLE"},
+        {"type": "dict", "options": {"allowed": {"type": "bool", "default": False}, "awake": _AWAKE}},
     ),
 }
 FEATURE = Feature(_VARIABLES, reads={"slipway_sleep": {}}, mistakes=mistakes, view={"sleep": view})

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``secretsmanager_secret``, and the request that they describe."""
+"""Convert the options of ``secretsmanager_secret`` to a request."""
 
 from __future__ import annotations
 
@@ -14,34 +14,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import inpu
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import SECRET_BYTES
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import FromFile, Generator
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import generator
 
-# no_log would blank out every occurrence of these names in the result. The values behind them are never an argument.
-SECRET: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "values": {"type": "dict", "default": {}},
-    "generate": {"type": "dict", "default": {}},
-    "compose": {"type": "dict", "default": {}},
-    "file": {"type": "path"},
-    "rotate": {"type": "bool", "default": False},
-    "description": {"type": "str"},
-    "kms_key": {"type": "str", "no_log": False},
-    "policy": {"type": "raw"},
-    "replica_regions": {"type": "list", "elements": "str"},
-    "tags": {"type": "dict", "default": {}},
-    "id": {"type": "str", "default": ""},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    **TAGS,
-    "secrets": {"type": "list", "elements": "dict", "required": True, "options": SECRET, "no_log": False},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "rotate": {"type": "bool", "default": False},
-    "recovery_days": {"type": "int", "default": 30},
-}
 _NAME = re.compile(r"[A-Za-z0-9/_+=.@-]{1,512}")  # CreateSecret, Name
 _SUFFIX = re.compile(r".*-[A-Za-z0-9]{6}")  # CreateSecret warns of names that end so, since ARNs do
 _LARGEST = SECRET_BYTES.most

@@ -13,6 +13,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step
 
+IDENTITY = ("slipway:environment", "slipway:name")
+"""Tags that identify the owner of a certificate: several certificates may have the same domain or name."""
+
 
 @dataclass(frozen=True)
 class Result(Converged):

@@ -24,8 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.step
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import certificates
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import Result
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.options import IDENTITY
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import IDENTITY, Result
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa

@@ -18,8 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import certificates
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import Result
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.options import IDENTITY
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import IDENTITY, Result
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import ensure as route53
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import options, zones
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import ZoneSelector

@@ -11,10 +11,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import imported, issued, options
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import imported, issued
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import Result
 
 Request = issued.Request | imported.Request
+_OF_ISSUED = ("domain", "alternative_names", "key_algorithm", "transparency_logging", "zone", "zone_id")
+_OF_IMPORTED = ("certificate_file", "key_file", "name", "arn")
 
 
 def acm_certificate(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
@@ -24,7 +26,7 @@ def acm_certificate(params: dict[str, Any], check_mode: bool, progress: Progress
 
 def request(params: Mapping[str, Any]) -> Request:
     """Return the request for an issued or an imported certificate, whichever the options describe. Raises ``InvalidInput``."""
-    issued_by, given_by = ([name for name in table if params[name] not in (None, "", [])] for table in (options.ISSUED, options.IMPORTED))
+    issued_by, given_by = ([name for name in table if params[name] not in (None, "", [])] for table in (_OF_ISSUED, _OF_IMPORTED))
     if not issued_by and not given_by:
         raise InvalidInput("set domain for a certificate that ACM issues, or name (or arn), certificate_file and key_file for one that you import")
     if issued_by and given_by:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``cloudwatch_alarm`` and ``cloudwatch_dashboard``, and the requests that they describe."""
+"""Convert the options of ``cloudwatch_alarm`` and ``cloudwatch_dashboard`` to requests."""
 
 from __future__ import annotations
 
@@ -10,44 +10,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-_METRIC = {
-    "namespace": {"type": "str", "required": True},
-    "name": {"type": "str", "required": True},
-    "dimensions": {"type": "dict", "default": {}},
-    "statistic": {"type": "str", "choices": ["Average", "Maximum", "Minimum", "SampleCount", "Sum"], "default": "Average"},
-    "comparison": {"type": "str", "choices": ["above", "below"], "required": True},
-    "threshold": {"type": "float", "required": True},
-    "missing": {"type": "str", "choices": ["breaching", "ignore", "missing", "notBreaching"], "default": "missing"},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    "prefix": {"type": "str", "required": True},
-    "alarms": {
-        "type": "list",
-        "elements": "dict",
-        "required": True,
-        "options": {
-            "name": {"type": "str", "required": True},
-            "query": {"type": "str", "default": ""},
-            "metric": {"type": "dict", "options": _METRIC},
-            "pending": {"type": "int", "default": 0},
-            "recovery": {"type": "int", "default": 300},
-            "interval": {"type": "int", "default": 60},
-            "description": {"type": "str", "default": ""},
-            "actions": {"type": "list", "elements": "str", "default": []},
-        },
-    },
-    **TAGS,
-}
-CLOUDWATCH_DASHBOARD: dict[str, Any] = {
-    **CONNECTION,
-    "prefix": {"type": "str", "required": True},
-    "dashboards": {"type": "dict", "required": True},
-    **TAGS,
-}
 _HOUR, _DAY = 3600, 86400
 _DASHBOARD = re.compile(r"[A-Za-z0-9_-]{1,255}")  # API reference, PutDashboard
 _WIDGETS = 500  # CloudWatch user guide, "Dashboard Body Structure and Syntax"

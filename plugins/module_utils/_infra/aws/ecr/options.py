@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``ecr_repository``, and the request that they describe."""
+"""Convert the options of ``ecr_repository`` to a request."""
 
 from __future__ import annotations
 
@@ -11,35 +11,10 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-REPOSITORY: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "immutable": {"type": "bool", "default": True},
-    "mutable_tags": {"type": "list", "elements": "str", "default": []},
-    "scan_on_push": {"type": "bool", "default": True},
-    "encryption": {"type": "str", "choices": ["AES256", "KMS", "KMS_DSSE"]},
-    "kms_key": {"type": "str", "no_log": False},
-    "lifecycle": {"type": "raw"},
-    "policy": {"type": "raw"},
-    "tags": {"type": "dict", "default": {}},
-}
-RULE: dict[str, Any] = {
-    "prefix": {"type": "str", "required": True},
-    "upstream": {"type": "str", "required": True},
-    "credential_arn": {"type": "str", "default": ""},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    **TAGS,
-    "repositories": {"type": "list", "elements": "dict", "default": [], "options": REPOSITORY},
-    "pull_through": {"type": "list", "elements": "dict", "default": [], "options": RULE},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "force": {"type": "bool", "default": False},
-    "keep_images": {"type": "bool", "default": False},
-}
 # CreateRepository: repositoryName, and the filter of imageTagMutabilityExclusionFilters (five at most, two wildcards in each).
 _NAME = re.compile(r"(?:[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*/)*[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*")
 _FILTER = re.compile(r"[0-9A-Za-z._*-]{1,128}")

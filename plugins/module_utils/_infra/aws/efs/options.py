@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``efs_file_system``, and the request that they describe."""
+"""Convert the options of ``efs_file_system`` to a request."""
 
 from __future__ import annotations
 
@@ -9,19 +9,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    "name": {"type": "str", "required": True},
-    "subnets": {"type": "list", "elements": "str", "default": []},
-    "security_groups": {"type": "list", "elements": "str", "default": []},
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    "keep_data": {"type": "bool", "default": True},
-    "timeout": {"type": "int", "default": 600},
-    **TAGS,
-}
 _LONGEST_NAME = 64  # characters of a creation token (CreateFileSystem)
 
 

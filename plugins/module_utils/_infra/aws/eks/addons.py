@@ -44,7 +44,7 @@ class Result(Converged):
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the add-ons match ``params`` (options.EKS_ADDON)."""
+    """Make the add-ons match ``params`` (of eks_addon)."""
     asked, absent = wanted(params["addons"]), params["state"] == "absent"
     found = _found(aws, params, asked, check_mode)
     if absent:

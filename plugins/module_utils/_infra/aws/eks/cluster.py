@@ -61,7 +61,7 @@ class Result(Converged):
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the cluster match ``params`` (options.EKS_CLUSTER). Raises the errors of _base/errors.py."""
+    """Make the cluster match ``params`` (of eks_cluster). Raises the errors of _base/errors.py."""
     wanted = of(params)
     if params["state"] == "absent":
         before, warnings, actions = _remove(aws, wanted, check_mode)

@@ -51,7 +51,7 @@ class ClusterSpec:
 
 
 def of(params: Mapping[str, Any]) -> ClusterSpec:
-    """Return the request for ``params`` (options.EKS_CLUSTER). Raises ``InvalidInput``."""
+    """Return the request for ``params`` (of eks_cluster). Raises ``InvalidInput``."""
     settings = {key: _plain(params[key]) for key in _SETTINGS if params[key] is not None}
     _names(params["name"], settings)
     _endpoint(settings.get("endpoint") or {})

@@ -40,7 +40,7 @@ class Result(Converged):
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the access entries match ``params`` (options.EKS_ACCESS_ENTRY)."""
+    """Make the access entries match ``params`` (of eks_access_entry)."""
     cluster, entries = params["cluster"], wanted(params["entries"], aws.partition)
     missing_is_fine = check_mode or params["state"] == "absent"
     there = resources.listed(aws, cluster, "list_access_entries", "accessEntries", missing_is_fine=missing_is_fine)

@@ -49,7 +49,7 @@ class _ProviderConfig:
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the provider match ``params`` (options.EKS_IDENTITY_PROVIDER). Raises ``Conflict`` if the cluster has another provider."""
+    """Make the provider match ``params`` (of eks_identity_provider). Raises ``Conflict`` if the cluster has another provider."""
     absent = params["state"] == "absent"
     wanted = _wanted(params)
     found = _find(aws, params, check_mode)

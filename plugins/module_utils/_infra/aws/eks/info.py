@@ -57,7 +57,7 @@ class Result:
 
 
 def task(aws: Aws, params: Mapping[str, Any]) -> Result:
-    """Describe the cluster that ``params`` (options.EKS_CLUSTER_INFO) name."""
+    """Describe the cluster that ``params`` (of eks_cluster_info) name."""
     problems: list[str] = []
 
     def attempt(work: Callable[[], T], otherwise: T) -> T:

@@ -34,7 +34,7 @@ class Result(Converged):
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the kubeconfig match ``params`` (options.EKS_KUBECONFIG)."""
+    """Make the kubeconfig match ``params`` (of eks_kubeconfig)."""
     path, cluster = Path(params["path"]).absolute(), params["cluster"]
     endpoint, authority = params["endpoint"], params["certificate_authority"]
     if not (endpoint and authority):

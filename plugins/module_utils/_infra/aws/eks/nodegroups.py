@@ -52,7 +52,7 @@ class Result(Converged):
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the node groups match ``params`` (options.EKS_NODEGROUP)."""
+    """Make the node groups match ``params`` (of eks_nodegroup)."""
     asked = wanted(params["nodegroups"])
     found = _found(aws, params, asked, check_mode)
     if params["state"] == "absent":

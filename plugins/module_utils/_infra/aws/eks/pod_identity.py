@@ -56,7 +56,7 @@ def name_of(key: Key) -> str:
 
 
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
-    """Make the associations match ``params`` (options.EKS_POD_IDENTITY_ASSOCIATION)."""
+    """Make the associations match ``params`` (of eks_pod_identity_association)."""
     cluster, absent = params["cluster"], params["state"] == "absent"
     asked = wanted(params["associations"], params["state"])
     there = _there(aws, cluster, missing_is_fine=check_mode or absent)

@@ -7,8 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.options import LOG_TYPES
-
+LOG_TYPES = ("api", "audit", "authenticator", "controllerManager", "scheduler")
 Settings = dict[str, Any]
 """Options of eks_cluster by name, without those that are not set. Lists whose order has no meaning are sorted."""
 AT_CREATION: Settings = {"access_mode": "API", "upgrade_policy": "STANDARD"}

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``security_group``, and the request that they describe. A group has the same options as in ``vpc``."""
+"""Convert the options of ``security_group`` to a request. A group has the same options as in ``vpc``."""
 
 from __future__ import annotations
 
@@ -9,20 +9,10 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import OURS, texts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.model import Group
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.options import GROUP_OPTIONS, groups
-
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    "vpc_id": {"type": "str", "default": ""},
-    "security_groups": {"type": "list", "elements": "dict", "required": True, "options": GROUP_OPTIONS},
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    **TAGS,
-    "timeout": {"type": "int", "default": 600},
-}
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.options import groups
 
 
 @dataclass(frozen=True)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``iam_role`` and ``iam_principal_info``, and the request that those of ``iam_role`` describe."""
+"""Convert the options of ``iam_role`` to a request."""
 
 from __future__ import annotations
 
@@ -11,31 +11,9 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-_ROLE = {
-    "name": {"type": "str", "required": True},
-    "path": {"type": "str", "default": "/"},
-    "description": {"type": "str"},
-    "trust": {"type": "raw"},
-    "managed_policies": {"type": "list", "elements": "str"},
-    "inline_policies": {"type": "dict"},
-    "permissions_boundary": {"type": "str"},
-    "max_session": {"type": "int"},
-    "instance_profile": {"type": "bool"},
-    "tags": {"type": "dict", "default": {}},
-}
-IAM_ROLE: dict[str, Any] = {
-    **CONNECTION,
-    "roles": {"type": "list", "elements": "dict", "required": True, "options": _ROLE},
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    **TAGS,
-}
-IAM_PRINCIPAL_INFO: dict[str, Any] = {
-    **CONNECTION,
-    "principals": {"type": "list", "elements": "str", "required": True},
-}
 _NAME = re.compile(r"[\w+=,.@-]{1,64}", re.ASCII)
 _PATH = re.compile(r"/([\x21-\x7e]+/)?")
 _INLINE = 10240  # IAM's quota: characters of all inline policies of a role together, without white space

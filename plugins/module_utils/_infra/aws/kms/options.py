@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``kms_key``, and the request that they describe."""
+"""Convert the options of ``kms_key`` to a request."""
 
 from __future__ import annotations
 
@@ -11,24 +11,9 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-_KEY = {
-    "alias": {"type": "str", "required": True},
-    "description": {"type": "str"},
-    "policy": {"type": "raw"},
-    "rotation": {"type": "bool"},
-    "tags": {"type": "dict", "default": {}},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    # Names of keys are not secret, and no_log would blank them out everywhere.
-    "keys": {"type": "list", "elements": "dict", "required": True, "options": _KEY, "no_log": False},
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    "deletion_window": {"type": "int", "default": 30},
-    **TAGS,
-}
 MARK = "slipway:alias"
 """Tag with the alias of a key, to find it again if a run was interrupted before it created the alias."""
 _ALIAS = re.compile(r"alias/[\w/-]{1,250}", re.ASCII)

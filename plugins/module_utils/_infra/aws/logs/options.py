@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``log_group``, and the request that they describe."""
+"""Convert the options of ``log_group`` to a request."""
 
 from __future__ import annotations
 
@@ -10,22 +10,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-_GROUP = {
-    "name": {"type": "str", "required": True},
-    "retention": {"type": "int"},
-    "kms_key": {"type": "str"},
-    "class": {"type": "str", "choices": ["STANDARD", "INFREQUENT_ACCESS", "DELIVERY"]},
-    "tags": {"type": "dict", "default": {}},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    "groups": {"type": "list", "elements": "dict", "required": True, "options": _GROUP},
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    **TAGS,
-}
 # Days that PutRetentionPolicy accepts (API reference); 0 keeps logs for ever.
 RETENTIONS = (0, 1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)
 _NAME = re.compile(r"[.\w/#-]{1,512}", re.ASCII)

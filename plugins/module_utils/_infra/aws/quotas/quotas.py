@@ -58,7 +58,7 @@ class Result:
 
 
 def compare(aws: Aws, params: Mapping[str, Any]) -> Result:
-    """Return the quotas that the cluster of ``params`` (options.OPTIONS) needs. An account without other instances is asked four times."""
+    """Return the quotas that the cluster of ``params`` (of aws_quota_info) needs. An account without other instances is asked four times."""
     quotas: list[Quota] = []
     too_small: list[str] = []
     warnings: list[str] = []

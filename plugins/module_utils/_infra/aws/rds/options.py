@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``rds_instance``, and the request that they describe."""
+"""Convert the options of ``rds_instance`` to a request."""
 
 from __future__ import annotations
 
@@ -10,57 +10,9 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
-UPGRADES = ("none", "minor", "major")
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    **TAGS,
-    "name": {"type": "str", "required": True},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "engine_version": {"type": "str", "default": ""},
-    "upgrades": {"type": "str", "choices": list(UPGRADES), "default": "minor"},
-    "instance_class": {"type": "str", "default": ""},
-    "storage_gib": {"type": "int", "default": 20},
-    "max_storage_gib": {"type": "int"},
-    "storage_type": {"type": "str", "choices": ["gp2", "gp3", "io1", "io2"], "default": "gp3"},
-    "iops": {"type": "int"},
-    "throughput": {"type": "int"},
-    "multi_az": {"type": "bool"},
-    "encrypted": {"type": "bool", "default": True},
-    "kms_key": {"type": "str", "default": "", "no_log": False},
-    "keep_kms_key": {"type": "bool", "default": False},
-    "snapshot": {"type": "str", "default": ""},
-    "replicate_backups": {
-        "type": "dict",
-        "options": {"region": {"type": "str", "required": True}, "kms_key": {"type": "str", "required": True, "no_log": False}},
-    },
-    "database": {"type": "str", "default": ""},
-    "username": {"type": "str", "default": "postgres"},
-    "secret_kms_key": {"type": "str", "default": "", "no_log": False},
-    "port": {"type": "int", "default": 5432},
-    "parameters": {"type": "dict", "default": {}},
-    "ca_certificate": {"type": "str"},
-    "backup_days": {"type": "int"},
-    "backup_window": {"type": "str"},
-    "maintenance_window": {"type": "str"},
-    "auto_minor_upgrade": {"type": "bool"},
-    "deletion_protection": {"type": "bool", "default": True},
-    "performance_insights": {"type": "bool"},
-    "performance_insights_days": {"type": "int"},
-    "iam_authentication": {"type": "bool"},
-    "log_exports": {"type": "list", "elements": "str"},
-    "subnets": {"type": "list", "elements": "str", "default": []},
-    "security_groups": {"type": "list", "elements": "str"},
-    "public": {"type": "bool", "default": False},
-    "apply_immediately": {"type": "bool", "default": False},
-    "final_snapshot": {"type": "bool", "default": True},
-    "keep_automated_backups": {"type": "bool", "default": False},
-    "lift_deletion_protection": {"type": "bool", "default": False},
-    "timeout": {"type": "int", "default": 3600},
-}
 # Limits of DBInstanceIdentifier (CreateDBInstance), minus the suffix that the names of the groups add.
 _NAME = re.compile(r"[a-z](?:-?[a-z0-9])*")
 _LONGEST = 50

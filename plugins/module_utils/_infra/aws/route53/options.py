@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``route53_record``, and the request that they describe."""
+"""Convert the options of ``route53_record`` and ``external_dns_records`` to requests."""
 
 from __future__ import annotations
 
@@ -9,54 +9,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import OwnershipSpec
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import TYPES, Record, host, wanted
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import Record, host, wanted
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns.registry import Registry
-
-ZONE: dict[str, Any] = {
-    "zone": {"type": "str", "default": ""},
-    "zone_id": {"type": "str", "default": ""},
-    "private": {"type": "bool", "default": False},
-}
-ALIAS: dict[str, Any] = {
-    "dns_name": {"type": "str", "required": True},
-    "zone_id": {"type": "str", "required": True},
-    "evaluate_target_health": {"type": "bool", "default": False},
-}
-RECORD: dict[str, Any] = {
-    "name": {"type": "str", "required": True},
-    "type": {"type": "str", "choices": list(TYPES), "required": True},
-    "values": {"type": "list", "elements": "str", "default": []},
-    "ttl": {"type": "int", "default": 300},
-    "alias": {"type": "dict", "options": ALIAS},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    **ZONE,
-    "records": {"type": "list", "elements": "dict", "required": True, "options": RECORD},
-    "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
-    "overwrite": {"type": "bool", "default": False},
-    "wait": {"type": "bool", "default": True},
-    "timeout": {"type": "int", "default": 300},
-}
-_TEXT = {"type": "str", "default": ""}
-_TEXTS = {"type": "list", "elements": "str", "default": []}
-_SWITCH = {"type": "bool", "default": False}
-EXTERNAL_DNS_RECORDS: dict[str, Any] = {
-    **CONNECTION,
-    **ZONE,
-    "state": {"type": "str", "choices": ["present", "published", "released", "absent"], "default": "present"},
-    "registry": {"type": "dict", "required": True, "options": {"owner": {"type": "str", "required": True}, "prefix": _TEXT, "suffix": _TEXT}},
-    "exclusive": _SWITCH,
-    "names": _TEXTS,
-    "domain": _TEXT,
-    "alias": {"type": "dict", "options": ALIAS},
-    "targets": _TEXTS,
-    "dual_stack": _SWITCH,
-    "overwrite": _SWITCH,
-    "timeout": OPTIONS["timeout"],
-}
 
 
 @dataclass(frozen=True)

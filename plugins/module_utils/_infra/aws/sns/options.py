@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``sns_topic``, and the request that they describe."""
+"""Convert the options of ``sns_topic`` to a request."""
 
 from __future__ import annotations
 
@@ -10,29 +10,10 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 
 PROTOCOLS = ("email", "https", "http")
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    "topics": {
-        "type": "list",
-        "elements": "dict",
-        "required": True,
-        "options": {
-            "name": {"type": "str", "required": True},
-            "subscriptions": {
-                "type": "list",
-                "elements": "dict",
-                "default": [],
-                "options": {"protocol": {"type": "str", "required": True, "choices": list(PROTOCOLS)}, "endpoint": {"type": "str", "required": True}},
-            },
-        },
-    },
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    **TAGS,
-}
 _NAME = re.compile(r"[A-Za-z0-9_-]{1,256}")
 _FORMS = {"email": re.compile(r"[^@\s]+@[^@\s]+"), "https": re.compile(r"https://[!-~]+"), "http": re.compile(r"http://[!-~]+")}
 

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``vpc``, and the request that they describe."""
+"""Convert the options of ``vpc`` to a request."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ipaddress import ip_network
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import CONNECTION, TAGS, repeated
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc import cidr
@@ -26,49 +26,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.mo
     Rule,
 )
 
-_TIER = {"cidrs": {"type": "list", "elements": "str", "default": []}, "tags": {"type": "dict", "default": {}}}
-_RULE = {
-    "protocol": {"type": "str", "default": "tcp", "choices": ["tcp", "udp", "icmp", "all"]},
-    "ports": {"type": "list", "elements": "str", "default": []},
-    "sources": {"type": "list", "elements": "str", "required": True},
-    "description": {"type": "str", "default": ""},
-}
-GROUP_OPTIONS = {
-    "name": {"type": "str", "required": True},
-    "description": {"type": "str"},
-    "ingress": {"type": "list", "elements": "dict", "options": _RULE},
-    "egress": {"type": "list", "elements": "dict", "options": _RULE},
-    "tags": {"type": "dict", "default": {}},
-}
-_FLOW = {
-    "log_group": {"type": "str", "required": True},
-    "role_arn": {"type": "str", "required": True},
-    "traffic": {"type": "str", "default": "ALL", "choices": ["ALL", "ACCEPT", "REJECT"]},
-}
-OPTIONS: dict[str, Any] = {
-    **CONNECTION,
-    "name": {"type": "str", "required": True},
-    "environment": {"type": "str", "required": True},
-    "state": {"type": "str", "default": "present", "choices": ["present", "absent"]},
-    "cidr": {"type": "str"},
-    "apart_from": {"type": "dict", "default": {}},
-    "zones": {"type": "list", "elements": "str"},
-    "public": {"type": "dict", "default": {}, "options": _TIER},
-    "private": {"type": "dict", "default": {}, "options": _TIER},
-    "isolated": {"type": "list", "elements": "dict", "default": [], "options": {"name": {"type": "str", "required": True}, **_TIER}},
-    "nat": {"type": "str", "choices": ["none", "single", "one_per_zone"]},
-    "dns_support": {"type": "bool", "default": True},
-    "dns_hostnames": {"type": "bool", "default": True},
-    "gateway_endpoints": {"type": "list", "elements": "str", "default": ["s3"]},
-    "interface_endpoints": {"type": "list", "elements": "str"},
-    "security_groups": {"type": "list", "elements": "dict", "options": GROUP_OPTIONS},
-    "empty_default_security_group": {"type": "bool", "default": True},
-    "flow_log": {"type": "dict", "options": _FLOW},
-    "peers": {"type": "list", "elements": "str", "default": []},
-    "timeout": {"type": "int", "default": 600},
-    **TAGS,
-}
-CONSTRAINTS = {"required_if": [("state", "present", ("cidr", "zones", "nat"))]}
 _NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,60}[a-z0-9])?")
 _ID = re.compile(r"(sg|pl)-[0-9a-f]+")
 

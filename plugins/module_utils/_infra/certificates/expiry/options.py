@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The options of ``certificate_expiry_info``, and the request that they are converted to."""
+"""Convert the options of ``certificate_expiry_info`` to a request."""
 
 from __future__ import annotations
 
@@ -17,65 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.limits import thresholds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Thresholds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources.paths import is_pattern
-
-_LIMIT = {"type": "dict", "options": {"fraction": {"type": "float"}, "days": {"type": "float"}}}
-THRESHOLDS = {"type": "dict", "options": {"warning": _LIMIT, "critical": _LIMIT}}
-KUBERNETES = {
-    "kubeconfig": {"type": "path", "required": True},
-    "context": {"type": "str", "default": ""},
-    "namespaces": {"type": "list", "elements": "str", "default": []},
-    "keys": {"type": "list", "elements": "str", "default": ["*.crt", "*.cer", "*.pem", "*ca-bundle*", "*.p12", "*.pfx", "*.jks"]},
-    "label_selector": {"type": "str", "default": ""},
-    "secrets": {"type": "bool", "default": True},
-    "config_maps": {"type": "bool", "default": True},
-    "ca_bundles": {"type": "bool", "default": True},
-    "signing_requests": {"type": "bool", "default": True},
-    "page_size": {"type": "int", "default": 250},
-    "thresholds": THRESHOLDS,
-}
-CLUSTER = {
-    "kubeconfig": {"type": "path", "required": True},
-    "context": {"type": "str", "default": ""},
-    "nodes": {"type": "bool", "default": True},
-    "node_roots": {"type": "list", "elements": "path", "default": ["/"]},
-    "kind": {"type": "str", "default": ""},
-    "thresholds": THRESHOLDS,
-}
-AWS = {
-    "region": {"type": "str", "required": True},
-    "profile": {"type": "str", "default": ""},
-    "endpoint_url": {"type": "str", "default": ""},
-    "services": {"type": "list", "elements": "str", "choices": ["acm", "iam", "rds"], "default": ["acm", "iam", "rds"]},
-    "thresholds": THRESHOLDS,
-}
-OWN = {"path": {"type": "path", "required": True}, "thresholds": THRESHOLDS}
-OPTIONS: dict[str, Any] = {
-    "endpoints": {"type": "list", "elements": "raw", "default": []},
-    "files": {"type": "list", "elements": "raw", "default": []},
-    "kubernetes": {"type": "list", "elements": "dict", "options": KUBERNETES, "default": []},
-    "cluster": {"type": "list", "elements": "dict", "options": CLUSTER, "default": []},
-    "aws": {"type": "list", "elements": "dict", "options": AWS, "default": []},
-    "own": {"type": "list", "elements": "dict", "options": OWN, "default": []},
-    "exclude": {"type": "list", "elements": "str", "default": []},
-    "thresholds": THRESHOLDS,
-    "verify": {"type": "bool", "default": True},
-    "ca_file": {"type": "path"},
-    "more_ca_files": {"type": "list", "elements": "path", "default": []},
-    "system_roots": {"type": "bool", "default": True},
-    "renewal_information": {"type": "bool", "default": False},
-    "acme_directory": {"type": "str"},
-    "revocation": {"type": "bool", "default": False},
-    "clock_skew": {"type": "int", "default": 300},
-    "now": {"type": "str"},
-    "concurrency": {"type": "int", "default": 64},
-    "connect_timeout": {"type": "float", "default": 5.0},
-    "timeout": {"type": "float", "default": 15.0},
-    "textfile": {"type": "path"},
-    "junit": {"type": "path"},
-    "calendar": {"type": "path"},
-    "report": {"type": "path"},
-    "show": {"type": "bool", "default": False},
-}
 
 
 @dataclass(frozen=True)

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of all sources. A source is a function; to add one, write the function, and add a line here and an option in options.py.
+"""The table of all sources. A source is a function; to add one, write the function, and add a line here and an option to the module.
 
     collect(parts, request, context) -> Iterator[ObservedCertificate]
 

@@ -124,7 +124,7 @@ class Records:
     @cached_property
     def access(self) -> access.Access:
         given = {name: self.site["registry"].get(name) or "" for name in ("ca_file", "auth_file", "aws_profile")}
-        found = access.access({name: option.get("default") for name, option in access.OPTIONS.items()} | given)
+        found = access.access(access.defaults() | given)
         return replace(found, request_timeout=_SECONDS, deadline=_SECONDS + _SECONDS_FOR_EACH * len(self.given["services"]))
 
     def is_ours(self, image: str) -> bool:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone.plan import Step
@@ -34,7 +35,8 @@ def copy(theirs: Databases, ours: Databases, step: Step, label: str) -> list[str
 
 def _server(context: BackupContext) -> Databases:
     given = context.results["postgres"]["psql"]
-    administrator = given.get("administrator") and {"port": connection.ADMINISTRATOR["port"]["default"], **given["administrator"]}
+    port = documented.fragment("postgres_server.login")["administrator"]["options"]["port"]["default"]
+    administrator = given.get("administrator") and {"port": port, **given["administrator"]}
     _, psql = connection.reach(connection.way({**context.params, **given, "administrator": administrator}), dry_run=False)
     assert psql
     return Databases.in_pod(replace(psql, seconds=SECONDS), context.progress)

@@ -80,7 +80,7 @@ def _place(params: Mapping[str, Any], progress: Progress) -> ClusterAccess:
 def _saving(params: Mapping[str, Any]) -> save.Request:
     signers = params["site"]["signers"].items()
     files = {f"{name}.{key}": str(Path(signer[key]).expanduser()) for name, signer in signers for key in ("key_file", "password_file") if signer.get(key)}
-    registry, defaults = params["site"]["registry"], {name: each.get("default") for name, each in access.OPTIONS.items()}
+    registry, defaults = params["site"]["registry"], access.defaults()
     # A stale result may name files that are gone.
     given = {key: registry[key] for key in ("ca_file", "auth_file") if Path(registry.get(key) or "").is_file()}
     hosts = frozenset(str(registry.get(key) or "").partition("/")[0] for key in ("host", "promoted"))

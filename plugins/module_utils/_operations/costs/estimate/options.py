@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of ``aws_estimate``, and the request that they describe. Defaults are those of the roles, which a test compares."""
+"""Convert the options of ``aws_estimate`` to a request. Their defaults are those of the roles, which a test compares."""
 
 from __future__ import annotations
 
@@ -29,42 +29,6 @@ _SERVERS = {"postgres", "postgres-client", "postgres-exporter", *(container for 
 
 _OF_ADDONS = {"metrics-server": (2, 100, 200 * _MIB)}
 """Number and requests of the pods of EKS add-ons. Add-ons that are missing here request nothing, or their requests are unknown."""
-
-OPTIONS: dict[str, Any] = {
-    "environment": {"type": "str", "required": True},
-    "region": {"type": "str", "required": True},
-    "services": {"type": "dict", "default": {}},
-    "pods": {"type": "dict", "default": {}},
-    "cluster": {
-        "type": "dict",
-        "options": {
-            "version": {"type": "str", "default": "1.35"},
-            "zones": {"type": "list", "elements": "str", "required": True},
-            "nat": {"type": "str", "choices": ["none", "single", "one_per_zone"], "default": "single"},
-            "interface_endpoints": {"type": "list", "elements": "str", "default": []},
-            "nodes": {"type": "str", "choices": ["auto", "managed"], "default": "auto"},
-            "nodegroups": {"type": "list", "elements": "dict", "default": []},
-            "addons": {"type": "list", "elements": "dict", "default": [{"name": "metrics-server"}, {"name": "kube-state-metrics"}]},
-            "shared_as": {"type": "str", "default": ""},
-        },
-    },
-    "database": {
-        "type": "dict",
-        "options": {
-            "instance_class": {"type": "str", "default": "db.t4g.medium"},
-            "multi_az": {"type": "bool", "default": True},
-            "storage_gib": {"type": "int", "default": 20},
-            "kms_key": {"type": "str", "default": ""},
-        },
-    },
-    "load_balancer": {"type": "str", "choices": ["none", "internal", "internet-facing"], "default": "none"},
-    "secrets": {"type": "int", "default": 0},
-    "registry": {"type": "bool", "default": False},
-    "metrics": {"type": "bool", "default": False},
-    "show": {"type": "bool", "default": True},
-    "awake_hours": {"type": "float"},
-    "backups": {"type": "dict", "options": {"bucket_region": {"type": "str", "default": ""}, "standby_region": {"type": "str", "default": ""}}},
-}
 
 
 @dataclass(frozen=True)

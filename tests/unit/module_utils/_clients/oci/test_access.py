@@ -26,7 +26,7 @@ ECR = "123456789012.dkr.ecr.eu-central-1.amazonaws.com"
 
 
 def read(home: Path, environment: dict[str, str] | None = None, **params: Any) -> Access:
-    return Access.from_params({name: option.get("default") for name, option in access.OPTIONS.items()} | params, environment or {}, home)
+    return Access.from_params(access.defaults() | params, environment or {}, home)
 
 
 def write(path: Path, **auths: Any) -> Path:

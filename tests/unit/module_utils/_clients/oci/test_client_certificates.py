@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import OPTIONS, Access, Registries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Registries, defaults
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import buildah
 from cryptography.hazmat.primitives import serialization
@@ -37,7 +37,7 @@ class Site:
         return folder
 
     def ping(self, **given: Path) -> None:
-        params = {name: option.get("default") for name, option in OPTIONS.items()} | given
+        params = defaults() | given
         with Registries(Access.from_params(params, {}, self.home), sleep=lambda _: None) as connect:
             connect(self.host).ping()
 

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import connection
@@ -29,7 +30,9 @@ def account(monkeypatch: pytest.MonkeyPatch) -> Iterator[aws.Aws]:
 
 
 def params(**args: Any) -> dict[str, Any]:
-    checked = ArgumentSpecValidator(connection.OPTIONS).validate({"kubeconfig": "/nowhere/kubeconfig", **args})
+    checked = ArgumentSpecValidator(documented.fragment("postgres_server") | documented.fragment("postgres_server.login")).validate(
+        {"kubeconfig": "/nowhere/kubeconfig", **args}
+    )
     assert not checked.error_messages, checked.error_messages
     return dict(checked.validated_parameters)
 

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import reservation
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.options import OPTIONS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import Result, project
 from support.tree import CHECKOUT, load_yaml
 
@@ -26,7 +26,7 @@ def _own_reservations(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pyt
 
 
 def write(folder: Path, path: str, service: str = "", check_mode: bool = False, told: list[str] | None = None) -> Result:
-    params = {**dict.fromkeys(OPTIONS, ""), "path": path, "service": service}
+    params = {**dict.fromkeys(documented.options("project"), ""), "path": path, "service": service}
     return project(params, check_mode, (told if told is not None else []).append, Started(folder, CHECKOUT, ()))
 
 

@@ -9,17 +9,17 @@ import random
 import re
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import trust
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.options import OPTIONS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import project
 from support.tree import CHECKOUT, load_yaml
 
 from simulator.world.eso.policy import Ask, verdict
 
 HOSTS = {"github": "token.actions.githubusercontent.com", "gitlab": "gitlab.com"}
-NOTHING = dict.fromkeys(OPTIONS, "")
+NOTHING = dict.fromkeys(documented.options("project"), "")
 # The owner has the name of the sample service, which a new project replaces everywhere else.
 GIVEN = {"owner": "hello", "repository": "my-shop", "owner_id": "12", "repository_id": "34"}
 BOTH, NONPROD, PROD, NONE = {"nonprod", "prod"}, {"nonprod"}, {"prod"}, set[str]()

@@ -11,9 +11,10 @@ from typing import Any
 from xml.etree import ElementTree
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import options, people, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit import people, task
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import State
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.result import Result
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
@@ -104,7 +105,7 @@ def test_the_last_waiver_and_the_last_key_can_be_removed(tmp_path: Path) -> None
 def run(api: Api, path: Path, check_mode: bool = False, **given: Any) -> tuple[Result, list[str]]:
     shown: list[str] = []
     with running(api):
-        params = {name: option.get("default") for name, option in options.AUDIT.items()} | {"kubeconfig": str(api.kubeconfig(path)), **given}
+        params = documented.defaults(documented.options("audit")) | {"kubeconfig": str(api.kubeconfig(path)), **given}
         return task.audit(params, check_mode, shown.append), shown
 
 

@@ -11,9 +11,10 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.costs import task
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.report import Result
 from support import kube_api
 from support.acme import free_ports
@@ -52,7 +53,7 @@ def run(api: kube_api.KubeApi, folder: Path, url: str = "", **more: Any) -> Resu
     services = [{"source": str(folder), "processes": {"worker": {"replicas": Tagged(1)}}}]
     monitoring = {"environment": "prod", "stack": {"prometheus": {"url": url, "setting": "observability_prometheus"}}} if url else {}
     given = {"kubeconfig": str(api.kubeconfig(folder)), "environment": "prod", "namespace": NAMESPACE, "services": services, "monitoring": monitoring}
-    checked = ArgumentSpecValidator(options.OPTIONS).validate(given | {"prices": {"node": 100}} | more)
+    checked = ArgumentSpecValidator(documented.options("cost_info")).validate(given | {"prices": {"node": 100}} | more)
     assert not checked.error_messages
     return task.cost_info(checked.validated_parameters, False, lambda _line: None)
 

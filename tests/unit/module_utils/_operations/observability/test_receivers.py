@@ -8,15 +8,16 @@ import re
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import options, receivers
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import receivers
 
 HOOK = {"type": "webhook", "url": "https://alerts.example.org/hook"}
 
 
 def receiver(name: str, **more: Any) -> dict[str, Any]:
     """A receiver as Ansible passes it: all options, those that are not given with their defaults."""
-    return {**{key: option.get("default") for key, option in options.RECEIVER.items()}, "name": name, **(more or HOOK)}
+    return {**documented.defaults(documented.options("observability_config")["receivers"]["options"]), "name": name, **(more or HOOK)}
 
 
 def matches(matcher: str, labels: dict[str, str]) -> bool:

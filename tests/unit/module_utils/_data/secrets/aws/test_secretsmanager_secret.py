@@ -10,10 +10,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import request
 from support.aws_core import TAGS, Account, account
 
 CACHE = {
@@ -33,7 +34,7 @@ POLICY = {
 
 @pytest.fixture
 def store(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("secretsmanager_secret"), request, ensure) as found:
         yield found
 
 

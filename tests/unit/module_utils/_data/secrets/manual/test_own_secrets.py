@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
@@ -143,7 +144,7 @@ def test_secrets_manager_needs_no_cluster(monkeypatch: pytest.MonkeyPatch) -> No
         assert (there.names(), there.having(["old.own"])) == ({NAME}, set())
         return in_aws.ensure(aws, request, check)
 
-    with account(monkeypatch, aws_options.OPTIONS, aws_options.request, work) as found:
+    with account(monkeypatch, documented.options("secretsmanager_secret"), aws_options.request, work) as found:
         assert not found.run(secrets=[{"name": f"slipway/prod/{NAME}", "generate": {"value": {"file": "/absent"}}}]).changed
         assert json.loads(found.client("secretsmanager").get_secret_value(SecretId=f"slipway/prod/{NAME}")["SecretString"]) == {"value": PLANTED}
 

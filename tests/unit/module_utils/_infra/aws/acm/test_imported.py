@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.options import OPTIONS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.task import ensure, request
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from moto.acm.models import acm_backends
@@ -61,7 +61,7 @@ class Scene:
 
 @pytest.fixture
 def scene(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Scene]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("acm_certificate"), request, ensure) as found:
         yield Scene(found, tmp_path)
 
 

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.options import OPTIONS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.task import ensure, request
 from moto.acm.models import acm_backends
 from support.aws_core import TAGS, Account, account
@@ -22,7 +22,7 @@ SHOP = {"domain": "shop.example.com", "alternative_names": ["*.shop.example.com"
 
 @pytest.fixture
 def acm(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("acm_certificate"), request, ensure) as found:
         found.client("route53").create_hosted_zone(Name="example.com", CallerReference="1")
         yield found
 

@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.options import request
 from support.aws_core import TAGS, Account, account
 
 TOPIC = "arn:aws:sns:eu-central-1:123456789012:page"
@@ -20,7 +21,7 @@ REQUESTS = {"name": "Requests", "query": '{__name__="RequestCount","@instrumenta
 
 @pytest.fixture
 def alarms(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("cloudwatch_alarm"), request, ensure) as found:
         yield found
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch import dashboards, options
@@ -22,7 +23,7 @@ BODY = {"widgets": [{"type": "text", "properties": {"markdown": "# a"}}, {"type"
 
 @pytest.fixture
 def boards(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, options.CLOUDWATCH_DASHBOARD, options.dashboards, dashboards.ensure) as found:
+    with account(monkeypatch, documented.options("cloudwatch_dashboard"), options.dashboards, dashboards.ensure) as found:
         yield found
 
 

@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.options import request
 from support.aws_core import TAGS, Account, account
 
 LIFECYCLE = {
@@ -34,7 +35,7 @@ WORKER = {"name": "shop/worker"}
 
 @pytest.fixture
 def ecr(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("ecr_repository"), request, ensure) as found:
         yield found
 
 

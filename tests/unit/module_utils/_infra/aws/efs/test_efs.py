@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.efs.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.efs.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.efs.options import request
 from support.aws_core import TAGS, Account, account
 
 
@@ -31,7 +32,7 @@ class Network:
 
 @pytest.fixture
 def efs(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("efs_file_system"), request, ensure) as found:
         yield found
 
 

@@ -14,10 +14,11 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubeconfig import read
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import kubeconfig, options
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import kubeconfig
 from support.aws import ACCESS_KEY, SECRET_KEY
 from support.eks_core import Rig
 
@@ -27,7 +28,7 @@ USER = "arn:aws:iam::123456789012:user/simulated"
 
 
 def run(rig: Rig, path: Path, check: bool = False, **more: Any) -> kubeconfig.Result:
-    return kubeconfig.task(rig.core, rig.params(options.EKS_KUBECONFIG, {"cluster": "one", "path": str(path), **more}), check)
+    return kubeconfig.task(rig.core, rig.params(documented.options("eks_kubeconfig"), {"cluster": "one", "path": str(path), **more}), check)
 
 
 def executed(path: Path, **environment: str) -> subprocess.CompletedProcess[str]:

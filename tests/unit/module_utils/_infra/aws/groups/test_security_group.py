@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.groups.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.groups.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.groups.options import request
 from support.aws_core import TAGS, Account, account
 
 NODES = "sg-0123456789abcdef0"
@@ -23,7 +24,7 @@ def database(source: str = NODES, **more: Any) -> dict[str, Any]:
 
 @pytest.fixture
 def ec2(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("security_group"), request, ensure) as found:
         yield found
 
 

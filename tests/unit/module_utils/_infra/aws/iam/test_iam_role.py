@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam.options import IAM_ROLE, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam.options import request
 from support.aws_core import TAGS, Account, account
 
 
@@ -40,7 +41,7 @@ BOTH = [NODE, POD]
 
 @pytest.fixture
 def iam(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, IAM_ROLE, request, ensure) as found:
+    with account(monkeypatch, documented.options("iam_role"), request, ensure) as found:
         for name in ("one", "two"):
             found.client("iam").create_policy(PolicyName=name, Path="/shop/", PolicyDocument=json.dumps(READ))
         yield found

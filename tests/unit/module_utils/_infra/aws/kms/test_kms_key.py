@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.kms.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.kms.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.kms.options import request
 from support.aws_core import TAGS, Account, account
 
 POLICY = {
@@ -25,7 +26,7 @@ LOGS: dict[str, Any] = {"alias": "alias/shop-logs"}
 
 @pytest.fixture
 def kms(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("kms_key"), request, ensure) as found:
         yield found
 
 

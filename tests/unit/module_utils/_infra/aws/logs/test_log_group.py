@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.logs.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.logs.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.logs.options import request
 from support.aws_core import TAGS, Account, account
 
 KEY = "arn:aws:kms:eu-central-1:123456789012:key/11111111-2222-3333-4444-555555555555"
@@ -21,7 +22,7 @@ FLOWS: dict[str, Any] = {"name": "/shop/flows", "retention": 30, "class": "INFRE
 
 @pytest.fixture
 def logs(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("log_group"), request, ensure) as found:
         yield found
 
 

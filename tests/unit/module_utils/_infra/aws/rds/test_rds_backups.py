@@ -13,12 +13,12 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import modules
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented, modules
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import request
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.rds.instances import Instances
 from support.aws_core import TAGS, Account, account
 from support.eks import refused
@@ -37,7 +37,7 @@ def rds(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
     for name in ("rds.CREATING", "rds.MODIFYING", "rds.DELETING", "rds_backups.SAVING"):
         monkeypatch.setattr(f"simulator.corrections.{name}", timedelta(seconds=2))
     monkeypatch.setattr(modules.RUN, "execute", execute)
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("rds_instance"), request, ensure) as found:
         yield found
 
 

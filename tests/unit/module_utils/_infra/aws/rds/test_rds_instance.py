@@ -9,10 +9,11 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import request
 from support.aws_core import TAGS, Account, account
 
 from simulator.corrections.rds import Instances
@@ -23,7 +24,7 @@ def rds(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
     # Short, since each look while it waits is a request.
     monkeypatch.setattr("simulator.corrections.rds.CREATING", timedelta(seconds=30))
     monkeypatch.setattr("simulator.corrections.rds.MODIFYING", timedelta(seconds=20))
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("rds_instance"), request, ensure) as found:
         yield found
 
 

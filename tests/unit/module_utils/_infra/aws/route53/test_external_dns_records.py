@@ -11,6 +11,7 @@ from fnmatch import fnmatchcase
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import external, options, ownership
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ownership import OwnershipSpec, Records
@@ -102,7 +103,7 @@ class Zone:
 
 @pytest.fixture
 def zone(monkeypatch: pytest.MonkeyPatch) -> Iterator[Zone]:
-    with account(monkeypatch, options.EXTERNAL_DNS_RECORDS, options.handover, external.ensure) as dns:
+    with account(monkeypatch, documented.options("external_dns_records"), options.handover, external.ensure) as dns:
         yield Zone(dns)
 
 

@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.options import request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53.records import text
 from support.aws_core import Account, account
 
@@ -25,7 +26,7 @@ ALL = [WWW, SHOP, NOTE, STAR]
 
 @pytest.fixture
 def dns(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("route53_record"), request, ensure) as found:
         yield found
 
 

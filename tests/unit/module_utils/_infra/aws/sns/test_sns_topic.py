@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sns.ensure import ensure
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sns.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sns.options import request
 from moto.sns.models import sns_backends
 from support.aws_core import TAGS, Account, account
 
@@ -21,7 +22,7 @@ HOOK = {"protocol": "https", "endpoint": "https://alerts.example.org/secret-word
 
 @pytest.fixture
 def sns(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, ensure) as found:
+    with account(monkeypatch, documented.options("sns_topic"), request, ensure) as found:
         yield found
 
 

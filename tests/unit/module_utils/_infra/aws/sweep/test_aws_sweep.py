@@ -9,8 +9,8 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.options import OPTIONS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.sweep import query, sweep
 from support.aws_core import Account, account
 
@@ -22,7 +22,7 @@ ALL: dict[str, Any] = {"tags": OURS, "clusters": ["shop-test"], "log_groups": ["
 
 @pytest.fixture
 def left(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, query, sweep) as found:
+    with account(monkeypatch, documented.options("aws_sweep"), query, sweep) as found:
         yield found
 
 

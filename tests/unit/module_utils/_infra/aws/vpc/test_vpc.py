@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.converge import Result, converge
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.options import OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.options import request
 from support.aws_core import Account, account
 
 from simulator.corrections.network import Networks
@@ -48,7 +49,7 @@ EVERY_READ = {
 
 @pytest.fixture
 def ec2(monkeypatch: pytest.MonkeyPatch) -> Iterator[Account]:
-    with account(monkeypatch, OPTIONS, request, converge) as found:
+    with account(monkeypatch, documented.options("vpc"), request, converge) as found:
         yield found
 
 

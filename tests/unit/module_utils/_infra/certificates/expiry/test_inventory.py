@@ -9,10 +9,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Missing, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory, run
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem, Row, Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OPTIONS, FilePart, OwnPart, Reports, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart, OwnPart, Reports, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import ADDITIONS, SOURCES, Addition, Context, Source
 from support import pki
 from support.pki import DAY, NOW
@@ -133,8 +134,8 @@ def test_an_addition_that_fails_loses_no_row() -> None:
 
 
 def test_the_table_of_sources_fits_the_options() -> None:
-    assert {source.option for source in SOURCES} <= set(OPTIONS)
-    assert {addition.option for addition in ADDITIONS} <= set(OPTIONS)
+    assert {source.option for source in SOURCES} <= set(documented.options("certificate_expiry_info"))
+    assert {addition.option for addition in ADDITIONS} <= set(documented.options("certificate_expiry_info"))
     for source in SOURCES:
         assert source.parts(Request()) == ()
 

@@ -13,8 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Threshold, Thresholds
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KUBERNETES, KubernetesPart, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import KubernetesPart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import kubernetes
 from cryptography import x509
@@ -28,7 +29,7 @@ ROOT = pki.authority()
 INTERMEDIATE = pki.authority("Test Intermediate", ROOT)
 LEAF = pki.issue("web", INTERMEDIATE)
 CONTEXT = Context(environ={}, sleep=lambda seconds: None)
-KEYS: tuple[str, ...] = tuple(KUBERNETES["keys"]["default"])  # type: ignore[arg-type]
+KEYS: tuple[str, ...] = tuple(documented.options("certificate_expiry_info")["kubernetes"]["options"]["keys"]["default"])
 
 
 @pytest.fixture

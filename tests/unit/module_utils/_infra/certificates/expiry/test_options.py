@@ -10,17 +10,18 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Missing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import inventory, roots
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.endpoints.endpoint_spec import Endpoint
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import DEFAULT, Threshold, Thresholds
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import OPTIONS, FilePart, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import FilePart, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from support import pki
 
 
 def asked(**options: Any) -> Request:
-    checked = ArgumentSpecValidator(OPTIONS).validate(options)
+    checked = ArgumentSpecValidator(documented.options("certificate_expiry_info")).validate(options)
     assert not checked.error_messages, checked.error_messages
     return Request.from_params(checked.validated_parameters)
 

@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import options, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import task
 from support import aws
 from support.eks import Account
 from support.playbooks import ansible_playbook
@@ -31,7 +32,7 @@ def params(folder: Path, region: str, **settings: Any) -> dict[str, Any]:
     backups = {"settings": SETTINGS | settings, "environment": "prod", "project_dir": folder, "eks": "shop", "aws": there}
     home = {"environment": "prod", "provider": "eks", "kubeconfig": folder / "kubeconfig", "state_dir": folder, "namespace": "kube-system"}
     given = {"site": {"backups": backups, "rds_name": "shop"}, "home": home | {"cluster": "shop", "aws": there | {"account_id": "444455556666"}}}
-    return {name: each.get("default") for name, each in options.BACKUP_REGION.items()} | given | {"zones": [f"{region}a", f"{region}c"]}
+    return documented.defaults(documented.options("backup_region")) | given | {"zones": [f"{region}a", f"{region}c"]}
 
 
 def step(name: str, folder: Path, region: str, **settings: Any) -> Any:

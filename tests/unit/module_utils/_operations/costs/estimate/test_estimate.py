@@ -12,11 +12,12 @@ from typing import Any
 
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate import prices
 from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate.estimate import Result, estimate
-from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate.options import OF_ROLES, OPTIONS, request
+from ansible_collections.slipway.platform.plugins.module_utils._operations.costs.estimate.options import OF_ROLES, request
 from support.tree import CHECKOUT, load_yaml
 
 TODAY = date(2026, 11, 22)
@@ -41,7 +42,7 @@ PROD: dict[str, Any] = {
 
 
 def asked(today: date = TODAY, **args: Any) -> Result:
-    checked = ArgumentSpecValidator(OPTIONS).validate(deepcopy({"environment": "test", "region": "eu-central-1", **args}))
+    checked = ArgumentSpecValidator(documented.options("aws_estimate")).validate(deepcopy({"environment": "test", "region": "eu-central-1", **args}))
     assert not checked.error_messages, checked.error_messages
     return estimate(request(checked.validated_parameters), today)
 
@@ -350,7 +351,7 @@ def test_the_table_as_people_see_it() -> None:
 def test_defaults_are_those_of_the_roles() -> None:
     of_roles = {role: load_yaml(CHECKOUT / "roles" / role / "defaults/main.yml") for role in ("eks", "postgres")}
     for role, option, without in (("eks", "cluster", {"zones", "shared_as"}), ("postgres", "database", set[str]())):
-        mine = {name: spec.get("default") for name, spec in OPTIONS[option]["options"].items() if name not in without}
+        mine = {name: spec.get("default") for name, spec in documented.options("aws_estimate")[option]["options"].items() if name not in without}
         assert mine == {name: of_roles[role][f"{role}_{name}"] for name in mine}
 
 
