@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the options of modules from their documentation, as argument specs. The results are shared: do not change them."""
+"""Read the options of modules from their documentation, as argument specs. Do not change the shared results."""
 
 from __future__ import annotations
 

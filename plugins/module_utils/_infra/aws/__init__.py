@@ -1,3 +1,3 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Connect to AWS, translate its errors, and manage each kind of resource in a file or folder of its own."""
+"""Manage resources on AWS, each kind in a file or folder of its own."""
