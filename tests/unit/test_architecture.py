@@ -15,6 +15,7 @@ from pathlib import Path
 import jinja2
 import jinja2.meta
 import yaml
+from radon.visitors import ComplexityVisitor
 from support.rules import for_all
 from support.tree import CHECKOUT, CORE, PLUGINS, code_lines, module_names, parse, plugin, project_files, python_files, relative, role_names, tasks_of
 
@@ -23,6 +24,10 @@ ROLES = CHECKOUT / "roles"
 MODULE_LINES = 25
 CORE_LINES = 600
 FUNCTION_LINES = 40
+COMPLEXITY = 20
+COLUMNS = 120
+WIDE_LINES = 17163
+"""Lines of older code that are wider than ``COLUMNS``. Lower this number when you can; never raise it."""
 JINJA_CHARACTERS = 1300
 HEADER = ["# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)", "# SPDX-License-Identifier: GPL-3.0-or-later"]
 
@@ -84,6 +89,23 @@ def test_functions_are_short() -> None:
                 if lines > FUNCTION_LINES:
                     found.append(f"{node.name} ({relative(path)}:{node.lineno}) has {lines} lines")
     assert not found, f"{', '.join(found)}, more than {FUNCTION_LINES}: split by what happens, and give each step a name"
+
+
+def test_functions_are_simple() -> None:
+    found = []
+    for path in python_files("plugins"):
+        visitor = ComplexityVisitor.from_ast(parse(path))
+        functions = [*visitor.functions, *(method for each in visitor.classes for method in each.methods)]
+        found += [f"{each.name} ({relative(path)}:{each.lineno})" for each in functions if each.complexity > COMPLEXITY]
+    assert not found, f"{', '.join(found)}: the complexity is above {COMPLEXITY}; give each step a name"
+
+
+def test_new_lines_are_narrow() -> None:
+    """An import can't be wrapped within its path, and ruff joins the rest."""
+    paths = python_files("plugins", "simulator", "scripts", "tests", "benchmarks", "molecule")
+    wide = [line for path in paths for line in path.read_text().splitlines() if len(line) > COLUMNS]
+    more = sum(not line.lstrip().startswith("from ansible_collections.") for line in wide) - WIDE_LINES
+    assert more <= 0, f"{more} new lines have over {COLUMNS} columns: git diff | grep -E '^[+].{{{COLUMNS + 1}}}'"
 
 
 def test_modules_are_thin() -> None:
