@@ -16,7 +16,7 @@ _HINT = "write an age such as 30m, 2h or 1w, or a time such as 2026-12-01T10:00:
 _MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)(?:[Tt _](\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?)? ?(.*)", re.ASCII)
 _OFFSET = re.compile(r"(?:UTC ?|GMT ?)?([+-])(\d\d?)(?::?([0-5]\d))?", re.ASCII)
 # Python alone also takes slips, and reads T10.30Z as 0.3 seconds after ten.
-_ISO = re.compile(r"[-\dW]{7,10}[Tt _]\d\d(:?\d\d(:?\d\d([.,]\d+)?)?)?(Z|[+-]\d\d(:?[0-5]\d){0,2})", re.ASCII)
+_ISO = re.compile(r"[-\dW]{7,10}([Tt _]\d\d(:?\d\d(:?\d\d([.,]\d+)?)?)?(Z|[+-]\d\d(:?[0-5]\d){0,2})?)?", re.ASCII)
 
 
 def parse(value: object, what: str = "time") -> datetime:
@@ -39,10 +39,11 @@ def moment(text: str, now: datetime, hint: str = _HINT, *, assume_utc: bool = Fa
     try:
         if (age := seconds_in(re.sub(r"\A-(?! )|[-_]?ago\Z", "", text))) is not None:
             return now - timedelta(seconds=age)
-        if assume_utc or _ISO.fullmatch(text):
+        if _ISO.fullmatch(text):
             with suppress(ValueError):
                 found = datetime.fromisoformat(text)
-                return found.replace(tzinfo=found.tzinfo or UTC).astimezone(UTC)
+                if found.tzinfo or assume_utc:
+                    return found.replace(tzinfo=found.tzinfo or UTC).astimezone(UTC)
         if match := _MOMENT.fullmatch(text):
             return _in_its_zone(match, "UTC" if assume_utc else "")
     except (ValueError, OverflowError) as error:

@@ -89,9 +89,16 @@ def test_dates_and_names_of_zones() -> None:
 
 
 @pytest.mark.parametrize("text", ["", "ago", "30", "2026-12-01T10.30Z", "2026-12-01T10:301Z", "999999999w", "--1h"])
-def test_a_slip_is_no_moment(text: str) -> None:
+@pytest.mark.parametrize("assume_utc", [False, True])
+def test_a_slip_is_no_moment(text: str, assume_utc: bool) -> None:
     with pytest.raises(InvalidInput, match="write "):
-        moment(text, NOW)
+        moment(text, NOW, assume_utc=assume_utc)
+
+
+@pytest.mark.parametrize("text", ["2026-12-01T10.30", "2026-12-01+02:00", "2026-12-01-02:00"])
+def test_an_assumed_zone_hides_no_slip(text: str) -> None:
+    with pytest.raises(InvalidInput, match="write "):
+        moment(text, NOW, assume_utc=True)
 
 
 def test_a_stamp_has_one_form() -> None:
