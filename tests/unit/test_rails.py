@@ -111,7 +111,7 @@ def test_the_built_collection_has_only_what_an_installed_one_needs(tmp_path: Pat
     command = [Path(sys.executable).with_name("ansible-galaxy"), "collection", "build", "--output-path", tmp_path, CHECKOUT]
     subprocess.run(command, capture_output=True, check=True, timeout=120)
     with tarfile.open(next(tmp_path.glob("*.tar.gz"))) as built:
-        names = {name for name in built.getnames() if "_cache" in name or "/" not in name}
+        names = {name for name in built.getnames() if "_cache/" in f"{name}/" or "/" not in name}
     documents = {"CHANGELOG.md", "CONTRIBUTING.md", "COPYING", "LICENSES", "README.md", "SECURITY.md", "docs", "examples", "inventories"}
     code = {"certificates.yml", "meta", "playbooks", "plugins", "promote.yml", "roles", "site.yml", "teardown.yml"}
     packages = {"requirements.lock", "requirements.txt", "requirements.yml"}

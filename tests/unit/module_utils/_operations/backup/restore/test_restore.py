@@ -8,13 +8,14 @@ import itertools
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import parts
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Copy, Item, Kept, Point
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import options, save, services, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save, services, task
 from support import kube_api
 
 MONDAY = datetime(2020, 1, 6, tzinfo=UTC)
@@ -58,7 +59,7 @@ class World:
             raise Killed
 
     def call(self, module, check=False, **given):
-        defaults = {name: option.get("default") for name, option in getattr(options, module.upper()).items()}
+        defaults = documented.defaults(documented.options(module))
         return getattr(task, module)(defaults | {"site": self.site} | given, check, self.said.append)
 
     def bring(self, to="monday", service="shop", **more):

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
@@ -28,7 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.back
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Kept, Part, Point
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import cluster_access, live, losses, options, saved, task
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import cluster_access, live, losses, saved, task
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state.contents import State, moved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, ensure, store
 from support import kube_api, vault
@@ -77,7 +78,7 @@ class Shop:
         site = {"backups": self.backups, "state": {"environment": "prod", "namespace": "kube-system"}, "aws": {}, "results": RESULTS, "commands": {}}
         site |= {"services_namespace": "shop", "store_namespace": "slipway-secrets"}
         site |= {"registry": {}, "signers": {"promotion_signer": {"key_file": str(self.folder / "state/sign.key")}}}
-        params = {name: each.get("default") for name, each in getattr(options, module.upper()).items()} | {"site": site, "home": self.home}
+        params = documented.defaults(documented.options(module)) | {"site": site, "home": self.home}
         params |= {"scope": {"ledger": self.folder / "state/ledger.jsonl", "project_dir": self.folder, "rejections": {"environment": "prod"}}}
         return getattr(task, module)(params | given, check_mode, self.said.append)
 
