@@ -9,13 +9,13 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Any
 
-import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE, ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS
+from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import read_one
 
 Spec = dict[str, Any]
 
 _FRAGMENTS = PACKAGE.replace("module_utils", "doc_fragments")
-_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _KEYS = ("type", "elements", "required", "default", "aliases")
 
 
@@ -59,7 +59,7 @@ def _fragment(name: str) -> dict[str, Any]:
 
 
 def _parsed(text: str) -> dict[str, Any]:
-    found: dict[str, Any] = yaml.load(text, _LOADER)
+    found: dict[str, Any] = read_one(text, "DOCUMENTATION", MANIFESTS)
     return found
 
 
