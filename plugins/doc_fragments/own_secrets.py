@@ -67,4 +67,8 @@ options:
         type: dict
         default: {}
         version_added: 0.1.0
-""".replace("PROVIDERS", ", ".join(PROVIDERS))
+"""
+
+
+# Apart from the text, because ansible-test reads that without running it.
+ModuleDocFragment.DOCUMENTATION = ModuleDocFragment.DOCUMENTATION.replace("PROVIDERS", ", ".join(PROVIDERS))

@@ -40,8 +40,12 @@ class Clock:
 
 @overload
 def stamp(moment: datetime) -> str: ...
+
+
 @overload
 def stamp(moment: None) -> None: ...
+
+
 def stamp(moment: datetime | None) -> str | None:
     """Write ``2026-12-01T10:00:00Z``: RFC 3339 in UTC with whole seconds, so that equal times are equal texts."""
     if moment is None:
