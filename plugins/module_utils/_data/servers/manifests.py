@@ -10,13 +10,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import INSTANCE, MANAGED, NAME, NAMESPACE_NAME
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED, RESTRICTED_CONTAINER, RESTRICTED_POD
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.model import Instance, Servers
 
 PULL_SECRET = "registry-pull"
 _LONGEST = 52
 """Of the name of a StatefulSet: its controller adds a hash to it and uses the result as a label."""
-_CLOSED = {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}}
 
 
 def manifests(servers: Servers, versions: Mapping[Instance, str], used: Mapping[Instance, Instance]) -> list[Object]:
@@ -73,7 +72,7 @@ def _pods(namespace: str, service: str) -> list[Object]:
 
 
 def _pod(servers: Servers, instance: Instance) -> Object:
-    own = {"runAsNonRoot": True, "runAsUser": servers.user, "runAsGroup": servers.user, "fsGroup": servers.user, "seccompProfile": {"type": "RuntimeDefault"}}
+    own = RESTRICTED_POD | {"runAsUser": servers.user, "runAsGroup": servers.user, "fsGroup": servers.user}
     volumes = [
         {"name": "configuration", "configMap": {"name": servers.type}},
         {"name": "users", "secret": {"secretName": f"{instance.name}-users", "defaultMode": 0o400}},
@@ -86,7 +85,7 @@ def _pod(servers: Servers, instance: Instance) -> Object:
         **ISOLATED,
         **({"imagePullSecrets": [{"name": PULL_SECRET}]} if servers.pull_secret else {}),
         "securityContext": own | ({"fsGroupChangePolicy": "OnRootMismatch"} if servers.storage else {}),
-        "containers": [{**container, "securityContext": _CLOSED | container.get("securityContext", {})} for container in servers.pod["containers"]],
+        "containers": [{**container, "securityContext": RESTRICTED_CONTAINER | container.get("securityContext", {})} for container in servers.pod["containers"]],
         "volumes": [*volumes, *servers.pod.get("volumes", ())],
     }
 

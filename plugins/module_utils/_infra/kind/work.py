@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any, TypeVar, cast
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command, files
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
@@ -291,19 +292,16 @@ class Work:
     def _until(self, look: Callable[[], tuple[Value, list[str]]]) -> Value:
         """Repeat ``look`` until it reports no problem."""
         cluster = self._request.cluster
-        started = said = self._clock()
-        while True:
+        said = 0.0
+        for waited in Clock(self._clock, self._sleep).poll(self._request.timeout, _POLL):
             value, trouble = look()
             if not trouble:
                 return value
-            now = self._clock()
-            if now - started > self._request.timeout:
-                raise self._not_ready(trouble)
-            if now - said >= _LINE_EVERY:
-                said = now
-                self._progress(Passing(f"cluster {cluster.name}: waiting, {duration(now - started)}: {trouble[0]}"))
+            if waited - said >= _LINE_EVERY:
+                said = waited
+                self._progress(Passing(f"cluster {cluster.name}: waiting, {duration(waited)}: {trouble[0]}"))
                 self._must_be_running()
-            self._sleep(_POLL)
+        raise self._not_ready(trouble)
 
     def _not_ready(self, trouble: list[str]) -> NotReady:
         cluster = self._request.cluster
