@@ -13,10 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import seconds_in
 
 _HINT = "write an age such as 30m, 2h or 1w, or a time such as 2026-12-01T10:00:00Z"
-_MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)(?:[Tt _](\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?)? ?(.*)", re.ASCII)
+_MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)(?:[Tt _/](\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?)? ?(.*)", re.ASCII)
 _OFFSET = re.compile(r"(?:UTC ?|GMT ?)?([+-])(\d\d?)(?::?([0-5]\d))?", re.ASCII)
 # Python alone also takes slips, and reads T10.30Z as 0.3 seconds after ten.
-_ISO = re.compile(r"[-\dW]{7,10}([Tt _]\d\d(:?\d\d(:?\d\d([.,]\d+)?)?)?(Z|[+-]\d\d(:?[0-5]\d){0,2})?)?", re.ASCII)
+_ISO = re.compile(r"[-\dW]{7,10}([Tt _/]\d\d(:?\d\d(:?\d\d([.,]\d+)?)?)?(Z|[+-]\d\d(:?[0-5]\d){0,2})?)?", re.ASCII)
 
 
 def parse(value: object, what: str = "time") -> datetime:

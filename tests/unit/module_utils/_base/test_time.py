@@ -72,6 +72,7 @@ def test_a_text_that_passes_the_schema_is_read_and_fits_the_calendar() -> None:
 def test_every_form_of_a_time_means_the_same_with_and_without_a_default_zone() -> None:
     chance = random.Random(3)
     forms = ["%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%d_%-H:%M", "%Y%m%dT%H%M%S", "%G-W%V-%uT%H", "%Y-%m-%dT%H"]
+    forms.append("%Y-%m-%d/%H:%M")
     for _ in range(500):
         zone = timezone(timedelta(minutes=chance.randrange(-720, 840, 15)))
         local = (NOW - timedelta(hours=chance.randrange(10**5))).replace(tzinfo=zone)
