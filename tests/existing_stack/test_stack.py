@@ -6,6 +6,8 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
+import subprocess
 
 import pytest
 from existing_stack.world import API, HERE, RULE, World
@@ -74,6 +76,19 @@ def test_requests_are_found_in_prometheus_loki_and_jaeger(world):
     record = json.loads(file.read_text())
     assert record["verdict"] == "PASS", record["reason"]
     assert re.search("were counted .* found in the logs .* a trace has spans of gateway, hello", record["reason"])
+
+
+def test_logs_shows_a_deleted_pod_from_loki(world, tmp_path):
+    (tmp_path / "inventories").mkdir()
+    (tmp_path / "inventories/team").symlink_to(HERE)
+    for name in (".slipway", "ansible.cfg", "collections", "examples"):
+        (tmp_path / name).symlink_to(CHECKOUT / name)
+    web = "app.kubernetes.io/instance=hello,app.kubernetes.io/component=service"
+    pod = world.find("v1", "Pod", labels=web)[0]["metadata"]
+    world.kubectl("delete", "pod", f"--namespace={pod['namespace']}", pod["name"])
+    argv = [shutil.copy(CHECKOUT / "slipway", tmp_path), "team", "logs", "hello", "--process", "web", "--since", "1w"]
+    done = subprocess.run(argv, cwd=tmp_path, capture_output=True, text=True, timeout=120, check=False)
+    assert f"Z {pod['name']} " in done.stdout, done.stderr
 
 
 def test_a_bad_canary_is_stopped_and_its_alert_arrives(world):

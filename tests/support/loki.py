@@ -46,7 +46,10 @@ class Loki:
                 self.lines[json.dumps(stream["stream"]), time, text] = stream["stream"]
         return 204, None
 
-    def query(self, query: str, start: str = "1970-01-01T00:00:00Z", limit: str = "100", direction: str = "backward") -> tuple[int, Any]:
+    def query(self, query: str, start="1970-01-02", end="3000-01-01", limit="100", direction="backward"):
+        first, after = (datetime.fromisoformat(each).timestamp() * 1e9 for each in (start, end))
+        if after <= first:
+            return 400, "the end must be after the start"
         if not (parsed := _QUERY.fullmatch(query)):
             return 400, "parse error"
         if int(limit) > 5000:
@@ -59,7 +62,7 @@ class Loki:
         found = [
             {"stream": labels, "values": [[time, text]]}
             for (_, time, text), labels in sorted(self.lines.items(), key=lambda each: int(each[0][1]), reverse=direction == "backward")
-            if int(time) >= datetime.fromisoformat(start).timestamp() * 1e9
+            if first <= int(time) < after
             and json.loads(parsed[2] or '""') in text
             and all(fits(labels.get(name, ""), test, value) for name, test, value in conditions)
         ]

@@ -4,10 +4,11 @@
 
 from __future__ import annotations
 
+import heapq
 import json
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
@@ -31,6 +32,7 @@ class Search:
     """The last ``most`` lines of the ``service``, or else of all ``services``. Empty texts mean all.
 
     ``without``: the pod of each container to leave out, by the container's id.
+    ``restarted``: by pod and container, the start of the oldest run that ``without`` has.
     """
 
     namespace: str
@@ -41,6 +43,7 @@ class Search:
     since: datetime | None
     most: int
     without: Mapping[str, str]
+    restarted: Mapping[tuple[str, str], datetime]
 
 
 class StoredLine(NamedTuple):
@@ -86,13 +89,16 @@ class Loki:
 
     def lines(self, search: Search) -> list[StoredLine]:
         """Without ``since``, search the last week: Loki needs a start, and refuses long ranges."""
-        query = {
-            "query": _logql(self.environment, search),
-            "start": stamp(search.since or utc_now() - timedelta(days=7)),
-            "limit": str(min(search.most, self.most)),
-            "direction": "backward",
-        }
-        return self.server.read("/loki/api/v1/query_range", query, _of_streams)
+        start, most = search.since or utc_now() - timedelta(days=7), min(search.most, self.most)
+        queries = [{"query": _logql(self.environment, search)}]
+        # That query leaves out whole pods, but a node keeps only the last two runs of a container.
+        for (pod, container), end in search.restarted.items():
+            if end > start:
+                earlier = replace(search, process="", pod=pod, without={})
+                queries.append({"query": _logql(self.environment, earlier, container), "end": stamp(end)})
+        newest = {"start": stamp(start), "limit": str(most), "direction": "backward"}
+        answers = (self.server.read("/loki/api/v1/query_range", each | newest, _of_streams) for each in queries)
+        return heapq.nlargest(most, (line for answer in answers for line in answer))
 
     def has_word(self, word: str) -> bool:
         return self._finds(f'{{environment="{self.environment}"}} |= {json.dumps(word)}')
@@ -141,7 +147,7 @@ def _joined(fields: Mapping[str, str]) -> StoredLine:
     return StoredLine(fields["_time"], fields.get("kubernetes.pod_name", ""), text)
 
 
-def _logql(environment: str, search: Search) -> str:
+def _logql(environment: str, search: Search, container: str = "") -> str:
     """Loki has no label for a process or a container's id, so the names of pods stand in for both."""
     services = f"({_any_of([search.service] if search.service else search.services)})"
     names = {
@@ -156,6 +162,7 @@ def _logql(environment: str, search: Search) -> str:
         ("app=~", f"{services}(-primary)?"),
         ("pod=~", names.get(search.process, f"{services}-{re.escape(search.process)}(-primary)?{_GENERATED}")),
         ("pod=", search.pod),
+        ("container=", container),
         ("pod!~", _any_of(sorted(set(search.without.values())))),
     ]
     return "{" + ",".join(test + json.dumps(value, ensure_ascii=False) for test, value in conditions if value) + "}"

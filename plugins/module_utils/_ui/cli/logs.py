@@ -56,7 +56,7 @@ class Line:
 
 @dataclass(frozen=True)
 class Source:
-    """A run of a container. ``previous``: the run before its last restart."""
+    """A run of a container. ``previous``: the run before its last restart; only that has ``started``."""
 
     identity: str
     pod: str
@@ -64,6 +64,7 @@ class Source:
     main: bool
     running: bool
     previous: bool
+    started: str | None = None
 
     @property
     def name(self) -> str:
@@ -89,7 +90,7 @@ def sources(pods: Iterable[Object]) -> Iterator[Source]:
         for each in container_statuses(found):
             main, state, last = each["name"] == found["spec"]["containers"][0]["name"], each["state"], each.get("lastState", {}).get("terminated", {})
             if last.get("containerID"):
-                yield Source(last["containerID"], name, each["name"], main, False, True)
+                yield Source(last["containerID"], name, each["name"], main, False, True, last.get("startedAt"))
             if "waiting" not in state and each.get("containerID"):
                 yield Source(each["containerID"], name, each["name"], main, "running" in state, False)
 

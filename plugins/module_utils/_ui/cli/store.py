@@ -9,6 +9,7 @@ from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
@@ -24,8 +25,9 @@ def read(session: EnvironmentSession, wanted: LogFilter, alive: Collection[Sourc
     if store is None:
         raise NotFound(_elsewhere(pages, namespace, wanted))
     most, without = store.most if wanted.lines is None else wanted.lines, {each.identity: each.pod for each in alive}
-    services = session.note.services
-    search = logs.Search(namespace, services, wanted.service, wanted.process, wanted.pod, wanted.since, most, without)
+    restarted = {(each.pod, each.container): timestamps.parse(each.started) for each in alive if each.started}
+    pods = (namespace, session.note.services, wanted.service, wanted.process, wanted.pod)
+    search = logs.Search(*pods, wanted.since, most, without, restarted)
     found = sorted(Line(sortable(each.time), each.pod, each.text) for each in store.lines(search))
     if len(found) == store.most != wanted.lines:
         others = f"at {pages['url']}select/vmui/" if isinstance(store, logs.VictoriaLogs) else "in Loki"

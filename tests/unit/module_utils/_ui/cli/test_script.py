@@ -196,6 +196,18 @@ def test_loki_adds_the_lines_of_pods_that_are_gone(project, teams_loki, process)
     assert ([line[21:] for line in out.splitlines()], err, status) == (wanted, "", 0)
 
 
+@pytest.mark.parametrize(("since", "earlier"), [("1h", ["first", "second"]), ("450s", ["second"]), ("2m", [])])
+def test_loki_adds_the_runs_that_the_node_has_lost(project, teams_loki, since, earlier):
+    for age, text in ((600, "first"), (300, "second"), (100, "kept"), (1, "kept")):
+        push(teams_loki, "crashing", age, text, container="shop")
+    push(teams_loki, "crashing", 300, "kept", container="sidecar")
+    last = {"containerID": "third", "startedAt": time.strftime("%FT%TZ", time.gmtime(time.time() - 200))}
+    project.answers["ns/pods"] = {"items": [running("crashing", lastState={"terminated": last})]}
+    project.answers |= {f"ns/pods/crashing/log{run}": "2999-01-01T00:00:00Z node" for run in ("", "?previous")}
+    out, err, status = project.run("logs", "--since", since)
+    assert ([line.split()[-1] for line in out.splitlines()], err, status) == ([*earlier, "node", "node"], "", 0)
+
+
 @pytest.mark.slow
 def test_loki_gives_the_newest_lines_if_no_pod_is_left_and_its_limit_is_named(project, teams_loki):
     for number in range(5001):
