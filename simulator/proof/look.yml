@@ -10,6 +10,7 @@
     - name: Check the settings and estimate the cost
       ansible.builtin.include_tasks: ../../playbooks/tasks/look.yml
       vars:
+        slipway_stage: build # the first stage of site.yml, which needs no cluster
         slipway_reads: true
 
     - name: Check that the environment has a cluster of its own on AWS
