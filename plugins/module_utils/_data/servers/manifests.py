@@ -85,9 +85,13 @@ def _pod(servers: Servers, instance: Instance) -> Object:
         **ISOLATED,
         **({"imagePullSecrets": [{"name": PULL_SECRET}]} if servers.pull_secret else {}),
         "securityContext": own | ({"fsGroupChangePolicy": "OnRootMismatch"} if servers.storage else {}),
-        "containers": [{**container, "securityContext": RESTRICTED_CONTAINER | container.get("securityContext", {})} for container in servers.pod["containers"]],
+        "containers": [_restricted(container) for container in servers.pod["containers"]],
         "volumes": [*volumes, *servers.pod.get("volumes", ())],
     }
+
+
+def _restricted(container: Object) -> Object:
+    return {**container, "securityContext": RESTRICTED_CONTAINER | container.get("securityContext", {})}
 
 
 def _annotations(servers: Servers, instance: Instance, version: str) -> dict[str, str]:
