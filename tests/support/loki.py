@@ -46,7 +46,7 @@ class Loki:
                 self.lines[json.dumps(stream["stream"]), time, text] = stream["stream"]
         return 204, None
 
-    def query(self, query: str, start="1970-01-02", end="3000-01-01", limit="100", direction="backward"):
+    def query(self, query: str, start="1970-01-01T00Z", end="3000-01-01T00Z", limit="100", direction="backward"):
         first, after = (datetime.fromisoformat(each).timestamp() * 1e9 for each in (start, end))
         if after <= first:
             return 400, "the end must be after the start"
