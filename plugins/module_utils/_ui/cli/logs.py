@@ -56,7 +56,7 @@ class Line:
 
 @dataclass(frozen=True)
 class Source:
-    """A run of a container. ``previous``: the run before its last restart; only that has ``started``."""
+    """A run of a container. ``previous``: the run before its last restart."""
 
     identity: str
     pod: str
@@ -64,15 +64,14 @@ class Source:
     main: bool
     running: bool
     previous: bool
-    started: str | None = None
 
     @property
     def name(self) -> str:
         return self.pod if self.main else f"{self.pod}/{self.container}"
 
 
-Gone = Callable[[LogFilter, Collection[Source]], list[Line]]
-"""Returns the stored lines, except those of these containers."""
+Gone = Callable[[], list[Line]]
+"""Returns the stored lines of the runs that the nodes no longer have."""
 
 
 def sortable(time: str) -> str:
@@ -90,7 +89,7 @@ def sources(pods: Iterable[Object]) -> Iterator[Source]:
         for each in container_statuses(found):
             main, state, last = each["name"] == found["spec"]["containers"][0]["name"], each["state"], each.get("lastState", {}).get("terminated", {})
             if last.get("containerID"):
-                yield Source(last["containerID"], name, each["name"], main, False, True, last.get("startedAt"))
+                yield Source(last["containerID"], name, each["name"], main, False, True)
             if "waiting" not in state and each.get("containerID"):
                 yield Source(each["containerID"], name, each["name"], main, "running" in state, False)
 
@@ -108,14 +107,14 @@ class Reader:
     _last: dict[str, str] = field(default_factory=dict)
     _processes: list[subprocess.Popen[bytes]] = field(default_factory=list)
 
-    def sources(self) -> list[Source]:
-        return list(sources(filter(self.wanted.has, self.kubectl.items("pods", labels.selector(self.wanted.service)))))
+    def pods(self) -> list[Object]:
+        return list(filter(self.wanted.has, self.kubectl.items("pods", labels.selector(self.wanted.service))))
 
     def past(self, found: Collection[Source], gone: Gone | None) -> int:
         """Show the lines up to now, and return their number."""
         query = {"tailLines": str(self.wanted.lines)} if self.wanted.lines is not None else {}
         streams: list[Iterable[Line]] = [self._read(each, self._start(each, query)) for each in found]
-        merged: Iterable[Line] = heapq.merge(*streams, gone(self.wanted, found) if gone else ())
+        merged: Iterable[Line] = heapq.merge(*streams, gone() if gone else ())
         count = 0
         for line in merged if self.wanted.lines is None else deque(merged, self.wanted.lines):
             self.show(line)
@@ -137,7 +136,7 @@ class Reader:
             self.clock.sleep(_PAUSE)
             self._processes = [each for each in self._processes if each.returncode is None]
             try:
-                known = self.sources()
+                known = list(sources(self.pods()))
             except CommandFailed as error:
                 known = []
                 self.progress(f"{error.message}; trying again")

@@ -10,7 +10,7 @@ import signal
 import subprocess
 import sys
 import threading
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import partial
@@ -197,17 +197,18 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
     service = line.service and place.service(line.service)
     wanted = logs.LogFilter(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
 
-    def gone(wanted: logs.LogFilter, alive: Collection[logs.Source]) -> list[logs.Line]:
+    def gone() -> list[logs.Line]:
         from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import store
 
         try:
-            return store.read(place, wanted, alive)
+            return store.read(place, wanted, pods)
         except SlipwayError as error:
-            say(f"the lines of pods that are gone are missing: {error.message}")
+            say(f"the lines of earlier crashes and of pods that are gone are missing: {error.message}")
             return []
 
     with closing(logs.Reader(place.kubectl, wanted, _shown, say)) as reader:
-        found = reader.sources()
+        pods = reader.pods()
+        found = list(logs.sources(pods))
         if not reader.past(found, gone if (since or not found) and lines != 0 else None) and lines != 0:
             if wanted.process and not found:
                 known = {

@@ -6,33 +6,52 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Collection, Mapping
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, say
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, LogFilter, Source, sortable
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, LogFilter, sortable, sources
 
 
-def read(session: EnvironmentSession, wanted: LogFilter, alive: Collection[Source]) -> list[Line]:
-    """``alive``: the containers to leave out."""
+def read(session: EnvironmentSession, wanted: LogFilter, alive: Collection[Object]) -> list[Line]:
+    """``alive``: the pods that exist. The runs that their nodes have are left out."""
     pages, namespace = session.result("observability", fresh=False), session.kubectl.namespace
     ca_file = session.result("ingress", fresh=False).get("ca_file")
     store = logs.of(pages, session.kubectl, Path(ca_file) if ca_file else None)
     if store is None:
         raise NotFound(_elsewhere(pages, namespace, wanted))
-    most, without = store.most if wanted.lines is None else wanted.lines, {each.identity: each.pod for each in alive}
-    restarted = {(each.pod, each.container): timestamps.parse(each.started) for each in alive if each.started}
+    most = store.most if wanted.lines is None else wanted.lines
+    without = {each.identity: each.pod for each in sources(alive)}
+    restarted = {
+        (pod["metadata"]["name"], status["name"]): _kept_since(status)
+        for pod in alive
+        if pod["metadata"]["name"] in without.values()
+        for status in container_statuses(pod)
+        if status.get("restartCount") or status.get("lastState")
+    }
     pods = (namespace, session.note.services, wanted.service, wanted.process, wanted.pod)
     search = logs.Search(*pods, wanted.since, most, without, restarted)
     found = sorted(Line(sortable(each.time), each.pod, each.text) for each in store.lines(search))
     if len(found) == store.most != wanted.lines:
         others = f"at {pages['url']}select/vmui/" if isinstance(store, logs.VictoriaLogs) else "in Loki"
-        say(f"of pods that are gone, only the last {store.most} lines are shown; search the others {others}")
+        say(f"from the log store, only the last {store.most} lines are shown; search the others {others}")
     return found
+
+
+def _kept_since(status: Object) -> datetime:
+    """Return the start of the container's oldest run that its node has, or now if it has none."""
+    last = status.get("lastState", {}).get("terminated", {})
+    runs = [*([last] if last.get("containerID") else []), *status["state"].values()]
+    times = (timestamps.parse(run[key]) for run in runs for key in ("startedAt", "finishedAt") if run.get(key))
+    # A run that failed to start has the epoch as its start.
+    return min((time for time in times if time.timestamp() > 0), default=utc_now())
 
 
 def _elsewhere(pages: Mapping[str, Any], namespace: str, wanted: LogFilter) -> str:

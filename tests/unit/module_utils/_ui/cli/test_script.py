@@ -3,6 +3,7 @@
 """./slipway of a new project, as a process, with stand-ins for kubectl and ansible-playbook."""
 
 import base64
+import itertools
 import json
 import os
 import random
@@ -206,6 +207,40 @@ def test_loki_adds_the_runs_that_the_node_has_lost(project, teams_loki, since, e
     project.answers |= {f"ns/pods/crashing/log{run}": "2999-01-01T00:00:00Z node" for run in ("", "?previous")}
     out, err, status = project.run("logs", "--since", since)
     assert ([line.split()[-1] for line in out.splitlines()], err, status) == ([*earlier, "node", "node"], "", 0)
+
+
+def test_with_loki_each_run_is_shown_once_in_any_state_of_its_container(project, teams_loki):
+    def ago(seconds):
+        return time.strftime("%FT%TZ", time.gmtime(time.time() - seconds))
+
+    crash = {"containerID": "last", "startedAt": ago(310), "finishedAt": ago(290)}
+    lasts = {
+        "crashed": crash,
+        "unstarted": crash | {"startedAt": "1970-01-01T00:00:00Z"},
+        "unknown": {"reason": "ContainerStatusUnknown", "startedAt": None, "finishedAt": None},
+        "removed": None,
+    }
+    states = {"waiting": {}, "running": {"startedAt": ago(110)}, "terminated": {"startedAt": ago(110)}}
+    pods, wanted = [], []
+    for last, state, sidecar in itertools.product(lasts, states, (False, True)):
+        name = f"{last}-{state}-{sidecar}"
+        ended = {"terminated": dict(lasts[last])} if lasts[last] else {}
+        if last in ("crashed", "unstarted"):
+            ended["terminated"]["containerID"] = f"{name}-last"
+        pods.append(running(name, restartCount=2, state={state: states[state]}, lastState=ended))
+        if sidecar:
+            pods[-1]["status"]["containerStatuses"] += running(f"{name}-sidecar")["status"]["containerStatuses"]
+            pods[-1]["status"]["containerStatuses"][-1]["name"] = "sidecar"
+        for age, text, wrote in ((600, "first", True), (300, "last", last != "unstarted"), (100, "now", states[state])):
+            if wrote:
+                push(teams_loki, name, age, text, container="shop")
+                wanted.append(f"{name} {text}")
+        project.answers[f"ns/pods/{name}/log"] = f"{ago(100)} now"
+        project.answers[f"ns/pods/{name}/log?previous"] = f"{ago(300)} last" if last == "crashed" else ""
+    project.answers["ns/pods"] = {"items": pods}
+    out, err, status = project.run("logs", "--since", "1h")
+    shown = [" ".join(words[1:]) for words in map(str.split, out.splitlines()) if words[2:] and "/" not in words[1]]
+    assert (sorted(shown), err, status) == (sorted(wanted), "", 0)
 
 
 @pytest.mark.slow
