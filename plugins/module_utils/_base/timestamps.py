@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from datetime import UTC, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta, timezone
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -54,6 +54,7 @@ def moment(text: str, now: datetime, hint: str = _HINT, *, assume_utc: bool = Fa
 def _in_its_zone(match: re.Match[str], default_zone: str) -> datetime:
     day, hour, minute, second, fraction, zone = match.groups()
     if hour is None:
+        date.fromisoformat(day)  # the advice must not repeat a day that does not exist
         advice = f"write {day}T10:00:00Z" + ("" if default_zone else ". Ansible cuts -e to=... at a space")
         raise InvalidInput(f"{match[0]} has no time of day and no time zone; {advice}")
     local = datetime.fromisoformat(f"{day}T{hour:0>2}:{minute}:{second or '00'}.{(fraction or '0')[:6]}")

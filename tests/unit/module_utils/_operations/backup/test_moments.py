@@ -41,6 +41,8 @@ def test_ways_to_write_one_moment(text):
         ("2026-03-29 02:30 Europe/Berlin", "twice or never"),
         ("2026-12-01T12:00:01Z", "in the future"),
         ("2026-02-30T10:00Z", "is no moment"),
+        ("2026-02-30", "is no moment: day"),
+        ("2026-13-01 UTC", "is no moment: month"),
         ("0001-01-01T00:00+01:00", "is no moment"),
         ("2026-12-01T10:00+25:00", "is no moment"),
         ("999999999w", "is no moment"),
