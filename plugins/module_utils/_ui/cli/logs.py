@@ -13,6 +13,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from itertools import chain, islice
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
@@ -25,6 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.read
 LINES = 100
 _PAUSE = 2.0
 _TIME = re.compile(r"([0-9]{4}-[0-9-]{5}T[0-9:]{8})(?:\.([0-9]{1,9}))?(Z|[+-][0-9:]{5})")
+_REMOVED = "unable to retrieve container logs for "  # the kubelet answers so with status 200, and without a time
 _COLOUR = re.compile(r"\x1b\[[0-9;]*m")
 
 
@@ -70,8 +72,8 @@ class Source:
         return self.pod if self.main else f"{self.pod}/{self.container}"
 
 
-Gone = Callable[[], list[Line]]
-"""Returns the stored lines of the runs that the nodes no longer have."""
+Gone = Callable[[Collection[Source]], list[Line]]
+"""Returns the stored lines, except those of these containers."""
 
 
 def sortable(time: str) -> str:
@@ -88,10 +90,11 @@ def sources(pods: Iterable[Object]) -> Iterator[Source]:
         name = found["metadata"]["name"]
         for each in container_statuses(found):
             main, state, last = each["name"] == found["spec"]["containers"][0]["name"], each["state"], each.get("lastState", {}).get("terminated", {})
-            if last.get("containerID"):
+            current = None if "waiting" in state else each.get("containerID")
+            if last.get("containerID") and last["containerID"] != current:
                 yield Source(last["containerID"], name, each["name"], main, False, True)
-            if "waiting" not in state and each.get("containerID"):
-                yield Source(each["containerID"], name, each["name"], main, "running" in state, False)
+            if current:
+                yield Source(current, name, each["name"], main, "running" in state, False)
 
 
 @dataclass
@@ -105,6 +108,7 @@ class Reader:
     clock: Clock = field(default_factory=Clock)
     whole: bool = True
     _last: dict[str, str] = field(default_factory=dict)
+    _removed: set[Source] = field(default_factory=set)
     _processes: list[subprocess.Popen[bytes]] = field(default_factory=list)
 
     def pods(self) -> list[Object]:
@@ -114,7 +118,14 @@ class Reader:
         """Show the lines up to now, and return their number."""
         query = {"tailLines": str(self.wanted.lines)} if self.wanted.lines is not None else {}
         streams: list[Iterable[Line]] = [self._read(each, self._start(each, query)) for each in found]
-        merged: Iterable[Line] = heapq.merge(*streams, gone() if gone else ())
+        # Only the first line of its answer shows whether a node still has the run that the pod's status names.
+        streams = [chain(list(islice(each, 1)), each) for each in streams]
+        if gone:
+            streams.append(gone([each for each in found if each not in self._removed]))
+        elif self._removed:
+            names = ", ".join(sorted({each.name for each in self._removed}))
+            self.progress(f"the node has removed a log of {names}; --since 1d reads it from the log store")
+        merged: Iterable[Line] = heapq.merge(*streams)
         count = 0
         for line in merged if self.wanted.lines is None else deque(merged, self.wanted.lines):
             self.show(line)
@@ -158,6 +169,9 @@ class Reader:
         shown = time = self._last.get(source.identity, "")
         try:
             for raw in answer(process):
+                if raw.startswith(_REMOVED):
+                    self._removed.add(source)
+                    continue
                 first, _, text = raw.partition(" ")
                 time, text = (found, text) if (found := sortable(first)) else (time, raw)
                 if not shown or time > shown:

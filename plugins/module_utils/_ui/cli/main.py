@@ -10,7 +10,7 @@ import signal
 import subprocess
 import sys
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import replace
 from functools import partial
@@ -197,11 +197,11 @@ def _logs(place: EnvironmentSession, line: Line) -> int:
     service = line.service and place.service(line.service)
     wanted = logs.LogFilter(service, options.get("process", ""), options.get("pod", ""), since, logs.LINES if lines is None and not since else lines)
 
-    def gone() -> list[logs.Line]:
+    def gone(kept: Collection[logs.Source]) -> list[logs.Line]:
         from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import store
 
         try:
-            return store.read(place, wanted, pods)
+            return store.read(place, wanted, pods, kept)
         except SlipwayError as error:
             say(f"the lines of earlier crashes and of pods that are gone are missing: {error.message}")
             return []

@@ -17,24 +17,29 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, say
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, LogFilter, sortable, sources
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, LogFilter, Source, sortable
 
 
-def read(session: EnvironmentSession, wanted: LogFilter, alive: Collection[Object]) -> list[Line]:
-    """``alive``: the pods that exist. The runs that their nodes have are left out."""
+def read(
+    session: EnvironmentSession,
+    wanted: LogFilter,
+    alive: Collection[Object],
+    kept: Collection[Source],
+) -> list[Line]:
+    """``alive``: the pods that exist. ``kept``: the runs that their nodes have, which are left out."""
     pages, namespace = session.result("observability", fresh=False), session.kubectl.namespace
     ca_file = session.result("ingress", fresh=False).get("ca_file")
     store = logs.of(pages, session.kubectl, Path(ca_file) if ca_file else None)
     if store is None:
         raise NotFound(_elsewhere(pages, namespace, wanted))
     most = store.most if wanted.lines is None else wanted.lines
-    without = {each.identity: each.pod for each in sources(alive)}
+    without = {each.identity: each.pod for each in kept}
     restarted = {
-        (pod["metadata"]["name"], status["name"]): _kept_since(status)
+        (pod["metadata"]["name"], status["name"]): _kept_since(status, without)
         for pod in alive
         if pod["metadata"]["name"] in without.values()
         for status in container_statuses(pod)
-        if status.get("restartCount") or status.get("lastState")
+        if status.get("restartCount") or status.get("lastState") or status.get("containerID") not in without
     }
     pods = (namespace, session.note.services, wanted.service, wanted.process, wanted.pod)
     search = logs.Search(*pods, wanted.since, most, without, restarted)
@@ -45,10 +50,12 @@ def read(session: EnvironmentSession, wanted: LogFilter, alive: Collection[Objec
     return found
 
 
-def _kept_since(status: Object) -> datetime:
+def _kept_since(status: Object, kept: Collection[str]) -> datetime:
     """Return the start of the container's oldest run that its node has, or now if it has none."""
     last = status.get("lastState", {}).get("terminated", {})
-    runs = [*([last] if last.get("containerID") else []), *status["state"].values()]
+    runs = [last] if last.get("containerID") in kept else []
+    if status.get("containerID") in kept:
+        runs += status["state"].values()
     times = (timestamps.parse(run[key]) for run in runs for key in ("startedAt", "finishedAt") if run.get(key))
     # A run that failed to start has the epoch as its start.
     return min((time for time in times if time.timestamp() > 0), default=utc_now())

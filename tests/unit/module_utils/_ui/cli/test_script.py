@@ -48,6 +48,7 @@ if sys.argv[1].endswith("dump"):
     os.write(number, b"the dump")
 print(json.dumps([sys.argv[1], variables, "" if sys.argv[1].endswith("dump") else os.read(number, 99).decode()]))
 """
+REMOVED = "unable to retrieve container logs for containerd://0a1b"
 LABELS = {"app.kubernetes.io/name": "shop", "app.kubernetes.io/component": "service"}
 TEMPLATE = {"metadata": {"labels": LABELS}, "spec": {"containers": [{"name": "shop", "image": "shop@sha256:1"}]}}
 
@@ -110,6 +111,16 @@ def test_logs_are_merged_by_time_are_no_terminal_code_and_need_no_slow_package(p
     assert [line[11:] for line in out.splitlines()] == ["09:59:59Z a crashed", "10:00:00Z a red", "10:00:00Z b between", r"10:00:02Z a \x1b]0;title\x07\rfake"]
     assert ("lines of c are missing: kubectl failed: Forbidden" in err, status) == (True, 125)
     assert not {"ansible", "kubernetes", "boto3", "yaml", "urllib3", "cryptography"} & {line.rpartition("|")[2].strip() for line in err.splitlines()}
+
+
+def test_a_removed_log_is_named_and_a_run_in_both_states_is_read_once(project):
+    ended = {"terminated": {"containerID": "a"}}
+    project.answers["ns/pods"] = {"items": [running("a", state=ended, lastState=ended), running("b")]}
+    lines = "2026-12-01T10:00:00Z one\n2026-12-01T10:00:01Z two"
+    project.answers |= {"ns/pods/a/log": lines, "ns/pods/a/log?previous": lines, "ns/pods/b/log": REMOVED}
+    out, err, _ = project.run("logs")
+    assert [line[21:] for line in out.splitlines()] == ["a one", "a two"]
+    assert "removed a log of b; --since" in err
 
 
 @pytest.mark.slow
@@ -213,30 +224,30 @@ def test_with_loki_each_run_is_shown_once_in_any_state_of_its_container(project,
     def ago(seconds):
         return time.strftime("%FT%TZ", time.gmtime(time.time() - seconds))
 
-    crash = {"containerID": "last", "startedAt": ago(310), "finishedAt": ago(290)}
-    lasts = {
-        "crashed": crash,
-        "unstarted": crash | {"startedAt": "1970-01-01T00:00:00Z"},
-        "unknown": {"reason": "ContainerStatusUnknown", "startedAt": None, "finishedAt": None},
-        "removed": None,
-    }
-    states = {"waiting": {}, "running": {"startedAt": ago(110)}, "terminated": {"startedAt": ago(110)}}
     pods, wanted = [], []
-    for last, state, sidecar in itertools.product(lasts, states, (False, True)):
+    lasts = ("crashed", "unstarted", "removed", "unknown", "forgotten")
+    for last, state, sidecar in itertools.product(lasts, ("waiting", "running", "terminated", "evicted"), (0, 1)):
+        if state == "evicted" and last in ("crashed", "unstarted"):
+            continue  # a node removes the older run first
         name = f"{last}-{state}-{sidecar}"
-        ended = {"terminated": dict(lasts[last])} if lasts[last] else {}
-        if last in ("crashed", "unstarted"):
-            ended["terminated"]["containerID"] = f"{name}-last"
-        pods.append(running(name, restartCount=2, state={state: states[state]}, lastState=ended))
+        crash = {"containerID": f"{name}-last", "startedAt": ago(310), "finishedAt": ago(290)}
+        ended = {
+            "unstarted": {"terminated": crash | {"startedAt": "1970-01-01T00:00:00Z"}},
+            "unknown": {"terminated": {"reason": "ContainerStatusUnknown", "startedAt": None, "finishedAt": None}},
+            "forgotten": {},
+        }.get(last, {"terminated": crash})
+        now = {} if state == "waiting" else {"startedAt": ago(110)}
+        pods.append(running(name, restartCount=2, state={state.replace("evicted", "terminated"): now}, lastState=ended))
         if sidecar:
-            pods[-1]["status"]["containerStatuses"] += running(f"{name}-sidecar")["status"]["containerStatuses"]
-            pods[-1]["status"]["containerStatuses"][-1]["name"] = "sidecar"
-        for age, text, wrote in ((600, "first", True), (300, "last", last != "unstarted"), (100, "now", states[state])):
+            status = {"name": "sidecar", "containerID": f"{name}-sidecar", "state": {"running": {}}}
+            pods[-1]["status"]["containerStatuses"].append(status)
+        for age, text, wrote in ((600, "first", True), (300, "last", last != "unstarted"), (100, "now", now)):
             if wrote:
                 push(teams_loki, name, age, text, container="shop")
                 wanted.append(f"{name} {text}")
-        project.answers[f"ns/pods/{name}/log"] = f"{ago(100)} now"
-        project.answers[f"ns/pods/{name}/log?previous"] = f"{ago(300)} last" if last == "crashed" else ""
+        previous = {"crashed": f"{ago(300)} last", "unstarted": ""}.get(last, REMOVED)
+        project.answers[f"ns/pods/{name}/log"] = REMOVED if state == "evicted" else f"{ago(100)} now"
+        project.answers[f"ns/pods/{name}/log?previous"] = previous
     project.answers["ns/pods"] = {"items": pods}
     out, err, status = project.run("logs", "--since", "1h")
     shown = [" ".join(words[1:]) for words in map(str.split, out.splitlines()) if words[2:] and "/" not in words[1]]
