@@ -85,7 +85,7 @@ def sortable(time: str) -> str:
 
 
 def sources(pods: Iterable[Object]) -> Iterator[Source]:
-    """Yield the containers whose logs the nodes have."""
+    """Yield the runs that the pods' statuses name. A node may have removed one since."""
     for found in pods:
         name = found["metadata"]["name"]
         for each in container_statuses(found):
@@ -99,7 +99,10 @@ def sources(pods: Iterable[Object]) -> Iterator[Source]:
 
 @dataclass
 class Reader:
-    """``show`` gets the lines, and ``progress`` the reasons why some are missing; ``whole`` is false after that."""
+    """``show`` gets the lines, and ``progress`` the reasons why some are missing.
+
+    ``whole`` is false after a read has failed. A log that its node has removed is no failure.
+    """
 
     kubectl: Kubectl
     wanted: LogFilter
@@ -123,8 +126,7 @@ class Reader:
         if gone:
             streams.append(gone([each for each in found if each not in self._removed]))
         elif self._removed:
-            names = ", ".join(sorted({each.name for each in self._removed}))
-            self.progress(f"the node has removed a log of {names}; --since 1d reads it from the log store")
+            self._report_removed(self._removed)
         merged: Iterable[Line] = heapq.merge(*streams)
         count = 0
         for line in merged if self.wanted.lines is None else deque(merged, self.wanted.lines):
@@ -182,5 +184,12 @@ class Reader:
             self.progress(f"lines of {source.name} are missing: {error.message}")
 
     def _pass_on(self, source: Source, process: subprocess.Popen[bytes]) -> None:
+        reported = source in self._removed
         for line in self._read(source, process):
             self.show(line)
+        if source in self._removed and not reported:
+            self._report_removed([source])
+
+    def _report_removed(self, removed: Iterable[Source]) -> None:
+        names = ", ".join(sorted({each.name for each in removed}))
+        self.progress(f"the node has removed a log of {names}; --since 1d reads it from the log store")

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from support import loki
 from support.serving import Handler, serving
 from support.tree import CHECKOUT
+from support.waiting import until
 
 KUBECTL = """
 import json, os, sys, time
@@ -136,6 +137,18 @@ def test_following_repeats_no_line_and_finds_new_pods(project):
         process.terminate()
     assert seen == ["one", "two", "three"]
     assert ["2026-12-01T10:00:00Z"] in [parse_qs(urlsplit(words[2]).query).get("sinceTime") for words in project.calls("get")]
+
+
+@pytest.mark.slow
+def test_following_names_a_removed_log_once(project):
+    project.answers |= {"ns/pods": {"items": [running("a")]}, "ns/pods/a/log": "", "ns/pods/a/log?follow": REMOVED}
+    with project.start("logs", "--follow") as process:
+        try:
+            until(lambda: sum("follow=true" in words[2] for words in project.calls("get")) >= 3)
+        finally:
+            process.terminate()
+        out, err = process.communicate()
+    assert (REMOVED in out, err.count("removed a log of a; --since")) == (False, 1)
 
 
 def observed(project, password="planted", **result):
