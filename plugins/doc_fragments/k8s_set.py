@@ -58,7 +58,7 @@ options:
         type: path
         required: true
   timeout:
-    description: Timeout of the whole operation, in seconds.
+    description: Timeout of the whole operation, in seconds. The wait for a leaked node port does not count.
     type: int
     default: 300
   force:

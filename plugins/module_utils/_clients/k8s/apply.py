@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, neighbours, parts, ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, neighbours, node_ports, parts, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Applied, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
@@ -134,7 +134,7 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
         if number == WORKLOADS and not request.check:
             _confirm(request)
             _pass_replicas(client, planned, request)
-        done = client.map(lambda item: _try(client, item, planned, request), part)
+        done = client.map(lambda item: _try(client, item, planned, request, say), part)
         outcomes += done
         awaited |= _awaited(request, done)
         if request.check:
@@ -174,10 +174,10 @@ def _awaited(request: Request, outcomes: list[Outcome]) -> set[Key]:
     return {o.key for o in outcomes if (o.key.kind, o.key.name) in renewed or (o.after and change.owns(o.after) and parts.differs(o.before, o.after))}
 
 
-def _try(client: Client, item: Item, planned: Plan, request: Request) -> Outcome:
+def _try(client: Client, item: Item, planned: Plan, request: Request, say: Progress) -> Outcome:
     """Apply an object. If somebody has changed another service by hand, for example to stop it, that must not undo this release."""
     try:
-        return _apply_one(client, item, planned, request)
+        return node_ports.when_free(client, item.manifest, lambda: _apply_one(client, item, planned, request), say)
     except (Conflict, Denied, InvalidInput) as error:
         if request.change is None or request.change.owns(item.manifest) or item.key.kind == "NetworkPolicy":
             raise
@@ -204,10 +204,17 @@ def _apply_one(client: Client, item: Item, planned: Plan, request: Request) -> O
             raise
         after = item.manifest
     except InvalidInput as error:
-        if not _replaceable(item) or not any("immutable" in c["message"] for c in error.facts.get("causes", [])):
-            raise
-        after = _replace(client, item, request)
+        after = _after_refusal(client, item, request, error)
     return Outcome(item.key, item.live, after)
+
+
+def _after_refusal(client: Client, item: Item, request: Request, error: InvalidInput) -> Object:
+    """Return the object if the apply can go on after the server called it invalid; raise the error if not."""
+    if request.check and node_ports.leaked(client, item.manifest, error):
+        return item.manifest  # a real run waits for the port
+    if _replaceable(item) and any("immutable" in c["message"] for c in error.facts.get("causes", [])):
+        return _replace(client, item, request)
+    raise error
 
 
 def _send(client: Client, item: Item, planned: Plan, request: Request) -> Applied:
