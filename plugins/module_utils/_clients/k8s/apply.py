@@ -8,6 +8,7 @@ The second apply of the same set costs one list request for each kind and no wri
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound
@@ -176,12 +177,14 @@ def _awaited(request: Request, outcomes: list[Outcome]) -> set[Key]:
 
 def _try(client: Client, item: Item, planned: Plan, request: Request, say: Progress) -> Outcome:
     """Apply an object. If somebody has changed another service by hand, for example to stop it, that must not undo this release."""
+    send = partial(_apply_one, client, item, planned, request)
     try:
-        return node_ports.when_free(client, item.manifest, lambda: _apply_one(client, item, planned, request), say)
+        outcome = node_ports.when_free(client, item.manifest, send, say, wait=not request.check)
     except (Conflict, Denied, InvalidInput) as error:
         if request.change is None or request.change.owns(item.manifest) or item.key.kind == "NetworkPolicy":
             raise
         return Outcome(item.key, item.live, item.live, refused=f"{item.key} was not repaired, and this release does not change it: {error.message}")
+    return outcome or Outcome(item.key, item.live, item.manifest)
 
 
 def _apply_one(client: Client, item: Item, planned: Plan, request: Request) -> Outcome:
@@ -204,14 +207,12 @@ def _apply_one(client: Client, item: Item, planned: Plan, request: Request) -> O
             raise
         after = item.manifest
     except InvalidInput as error:
-        after = _after_refusal(client, item, request, error)
+        after = _replace_or_raise(client, item, request, error)
     return Outcome(item.key, item.live, after)
 
 
-def _after_refusal(client: Client, item: Item, request: Request, error: InvalidInput) -> Object:
-    """Return the object if the apply can go on after the server called it invalid; raise the error if not."""
-    if request.check and node_ports.leaked(client, item.manifest, error):
-        return item.manifest  # a real run waits for the port
+def _replace_or_raise(client: Client, item: Item, request: Request, error: InvalidInput) -> Object:
+    """Replace an object whose immutable field has changed, if that is allowed. Raise any other error."""
     if _replaceable(item) and any("immutable" in c["message"] for c in error.facts.get("causes", [])):
         return _replace(client, item, request)
     raise error

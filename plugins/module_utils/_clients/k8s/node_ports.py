@@ -13,6 +13,7 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SERVICE, Object
@@ -24,8 +25,11 @@ _ALLOCATED = re.compile(r"Invalid value: ([0-9]+): provided port is already allo
 T = TypeVar("T")
 
 
-def when_free(client: Client, manifest: Object, send: Callable[[], T], progress: Progress) -> T:
-    """Call ``send``, and again while it fails on a leaked port. The wait moves the client's deadline."""
+def when_free(client: Client, manifest: Object, send: Callable[[], T], progress: Progress, *, wait: bool) -> T | None:
+    """Call ``send``, and again while it fails on a leaked port. The wait moves the client's deadline.
+
+    Without ``wait``, return None for a leak.
+    """
     deadline = client.until
     for waited in client.poll(_MINUTES * 60, _PAUSE):
         if waited and deadline is not None:
@@ -33,36 +37,43 @@ def when_free(client: Client, manifest: Object, send: Callable[[], T], progress:
         try:
             return send()
         except InvalidInput as error:
-            refusal, port = error, leaked(client, manifest, error)
-            if port is None:
-                raise
-        progress(f"no Service has node port {port}: Kubernetes frees it within {_MINUTES} minutes, {waited:.0f} s")
+            refusal = error
+        _raise_unless_leak(client, manifest, refusal)
+        if not wait:
+            return None
+        port = _refused_port(refusal)
+        progress(f"no Service has node port {port}: Kubernetes frees it within {_MINUTES} minutes, {duration(waited)}")
     raise InvalidInput(
         f"{refusal.message}; no Service has it, but {_MINUTES} minutes did not free it: choose another port",
         **refusal.facts,
     )
 
 
-def leaked(client: Client, manifest: Object, error: InvalidInput) -> int | None:
-    """Return the leaked port that caused the error, or None if it may have another cause.
+def _raise_unless_leak(client: Client, manifest: Object, refusal: InvalidInput) -> None:
+    """Raise the first fault of a refused manifest that is not a leaked port.
 
-    The server stops at the first port that it can't allocate, so raise what a dry run without that port finds.
+    The server stops at the first port that it can't allocate, so dry runs without the leaked ports find the rest.
     """
-    found = _ALLOCATED.search(error.message)
-    if not found or _uses(manifest, port := int(found[1])) != 1:
-        return None
     try:
-        if any(_uses(each, port) for each in client.find(SERVICE)):
-            return None
+        services = client.find(SERVICE) if _refused_port(refusal) else []
     except Denied:
-        return None
-    rest = _without(manifest, port)
-    try:
-        client.apply(SERVICE, rest, force=True, dry_run=True)
-    except InvalidInput as hidden:
-        if not leaked(client, rest, hidden):
-            raise
-    return port
+        raise refusal from None
+    while port := _refused_port(refusal):
+        if _uses(manifest, port) != 1 or any(_uses(each, port) for each in services):
+            break
+        manifest = _without(manifest, port)
+        try:
+            client.apply(SERVICE, manifest, force=True, dry_run=True)
+        except InvalidInput as hidden:
+            refusal = hidden
+        else:
+            return
+    raise refusal
+
+
+def _refused_port(refusal: InvalidInput) -> int | None:
+    found = _ALLOCATED.search(refusal.message)
+    return int(found[1]) if found else None
 
 
 def _without(service: Object, node_port: int) -> Object:
