@@ -63,7 +63,8 @@ def main(given: list[str]) -> int:
             return 2
     ended = threading.Event()
     for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda *_: ended.set())
+        # Use a thread: the code that the signal interrupts may hold the event's lock.
+        signal.signal(number, lambda *_: threading.Thread(target=ended.set).start())
     try:
         with started(simulator, options) as url:
             sys.stdout.write(f"{url}\n")

@@ -282,7 +282,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     options, target = parse(arguments)
     account, stop = Account(options.tally_header), threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda *_: stop.set())
+        # Use a thread: the code that the signal interrupts may hold the event's lock.
+        signal.signal(number, lambda *_: threading.Thread(target=stop.set).start())
     started = now()
     elapsed = run(target, account, options.rate, options.seconds, options.clients, stop)
     summary = {"url": options.url, "started": started, "ended": now(), **account.summary(elapsed)}

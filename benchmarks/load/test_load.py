@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import io
 import json
+import subprocess
 import sys
 import threading
 import time
@@ -101,6 +102,28 @@ def test_latency_counts_from_when_the_request_was_due(server: ThreadingHTTPServe
     _, account = run(server, "slow", "--clients", "1", "--rate", "20", "--seconds", "0.2")
     assert account["latency_ms"]["max"] > 1500
     assert account["late"] == 3
+
+
+SIGNAL_AT_EACH_STEP = """
+import itertools, signal, sys, threading, load
+
+def interrupt(frame, *_):
+    waits = frame.f_code is threading.Event.wait.__code__ and frame.f_back.f_code is load.run.__code__
+    if waits and next(steps) == last:
+        signal.raise_signal(signal.SIGTERM)
+    return interrupt
+
+sys.settrace(interrupt)
+for last in range(16):
+    steps = itertools.count()
+    load.main([sys.argv[1], "--clients", "1"])
+"""
+
+
+def test_sigterm_ends_the_load_at_each_step_of_its_wait(server):
+    argv = [sys.executable, "-c", SIGNAL_AT_EACH_STEP, f"http://127.0.0.1:{server.server_port}/200"]
+    reports = subprocess.check_output(argv, cwd=Path(__file__).parent, text=True, timeout=30)
+    assert reports.count(" 0 failed") == 16
 
 
 def test_percentile() -> None:

@@ -111,6 +111,7 @@ def report() -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, lambda *_: stopped.set())
+    # Use a thread: the code that the signal interrupts may hold the event's lock.
+    signal.signal(signal.SIGTERM, lambda *_: threading.Thread(target=stopped.set).start())
     with pool:
         {"serve": serve, "migrate": migrate, "work": work, "report": report}[sys.argv[1]]()

@@ -26,4 +26,7 @@ def load(url: str, authority: Path | str, *options: str) -> Iterator[dict[str, A
             yield result
         finally:
             process.send_signal(signal.SIGTERM)
-            result |= json.loads(process.communicate(timeout=60)[0])
+            try:
+                result |= json.loads(process.communicate(timeout=60)[0])
+            finally:
+                process.kill()  # Popen would wait for ever for a load that hangs
