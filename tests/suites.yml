@@ -45,7 +45,6 @@ shared: [requirements*, scripts/bootstrap]
 unseen:
   molecule/*/molecule.yml: [.config/molecule, molecule/default/create.yml, molecule/default/destroy.yml, molecule/inventory, molecule/shared]
   playbooks/vars.yml: [ansible.cfg]
-  plugins/module_utils/_ui/cli/main.py: [plugins/plugin_utils/_direct_start.py]
   plugins/module_utils/_operations/status/task.py:
     - plugins/action/backup_copy.py
     - plugins/action/backup_status.py

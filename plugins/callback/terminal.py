@@ -183,17 +183,9 @@ class CallbackModule(Default):
             self._watched.screen.hold()
         self._heading = [play.get_name()]
 
-    def hold(self) -> None:
-        """Keep the lines back until ``release``. A run in a single process does so while it may still start anew."""
-        if self._watched:
-            self._watched.screen.hold()
-
-    def release(self) -> None:
+    def v2_playbook_on_vars_prompt(self, *args: Any, **options: Any) -> None:  # noqa: ARG002
         if self._watched:
             self._watched.release()
-
-    def v2_playbook_on_vars_prompt(self, *args: Any, **options: Any) -> None:  # noqa: ARG002
-        self.release()
 
     def _task_start(self, task: Task, prefix: str | None = None) -> None:
         if not (self._watched and self._short):

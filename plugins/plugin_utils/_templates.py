@@ -1,10 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compile each template once. Ansible compiles it at each use. Only code is kept, by its source, and never a value."""
+"""Compile each template of the collection once. Ansible compiles it at each use. Only code is kept, by its source, and never a value."""
 
 from __future__ import annotations
 
-import dataclasses
 import hashlib
 import marshal
 import os
@@ -59,44 +58,38 @@ class Entries:
 
 
 def keep(cache: Path, writes: bool) -> Callable[[], object]:
-    """Make Ansible use the cache, and return what to call before each task.
+    """Make Ansible use the cache for the collection's templates, and return what to call before each task.
 
-    The collection's templates stay in the folder ``cache``, if it exists and the run ``writes``. The user's may hold secrets, so their file has no name.
+    They stay in the folder ``cache``, if it exists and the run ``writes``; otherwise in a file without a name.
+    A user's templates are compiled as usual: they may hold secrets, and their code depends on the user's filters.
     """
     known: dict[bytes, bytes] = {}
     try:
         environment, source_file, settings = _of_ansible()
-        unnamed = tempfile.TemporaryFile("a+b", dir=constants.DEFAULT_LOCAL_TMP)  # type: ignore[attr-defined]  # noqa: SIM115 - open for the whole run
+        kept = _opened(cache / "templates", known, writes)
+        entries = kept if kept and writes else _unnamed(known)
     except (ImportError, AttributeError, OSError):
         return lambda: None
-    passing = Entries(os.dup(unnamed.fileno()), known)
-    unnamed.close()
-    kept = _opened(cache / "templates", known, writes)
-    lasting = kept if kept and writes else passing
     original = environment.compile
 
     def compile_once(self: Any, source: Any, name: Any = None, filename: Any = None, raw: bool = False, defer_init: bool = False) -> Any:
-        if raw or defer_init:
+        if raw or defer_init or not (filename or source_file()).startswith(_OWN):
             return original(self, source, name, filename, raw, defer_init)
         # Ansible reads a backslash in two ways, and only the parsed template shows which.
         parsed = self.parse(source, name, filename) if isinstance(source, str) and "\\" in source else type(source).__name__
         inputs = (settings, str(source), parsed, name, filename, [*self.extensions], [getattr(self, each) for each in _SYNTAX])
         key = hashlib.sha256(ascii(inputs).encode()).digest()
         if key not in known:
-            code = original(self, source, name, filename)
-            (lasting if (filename or source_file()).startswith(_OWN) else passing).add(key, marshal.dumps(code))
+            entries.add(key, marshal.dumps(original(self, source, name, filename)))
         return marshal.loads(known[key])
 
-    def execute(source: str, *scopes: Any) -> None:
-        """Python writes the methods of each dataclass as a text, and compiles it at each import. The text has only the names of fields."""
-        key = hashlib.sha256(ascii((sys.version, sys.flags.optimize, source)).encode()).digest()
-        if key not in known:
-            lasting.add(key, marshal.dumps(compile(source, "<string>", "exec", dont_inherit=True)))
-        exec(marshal.loads(known[key]), *scopes)
-
     environment.compile = compile_once
-    vars(dataclasses)["exec"] = execute
-    return lambda: (passing.read(), lasting.read())
+    return entries.read
+
+
+def _unnamed(known: dict[bytes, bytes]) -> Entries:
+    with tempfile.TemporaryFile("a+b", dir=constants.DEFAULT_LOCAL_TMP) as file:  # type: ignore[attr-defined]
+        return Entries(os.dup(file.fileno()), known)
 
 
 def _of_ansible() -> tuple[Any, Callable[[], str], tuple[object, ...]]:

@@ -28,10 +28,10 @@ TESTS = (
     "tests/unit/callback/test_compiled_once.py",
     "tests/unit/callback/test_report.py",
     "tests/unit/callback/test_terminal.py",
-    "tests/unit/plugin_utils/test_direct.py",  # also runs status.yml and waiting.yml against an API server and a registry
     "tests/unit/plugin_utils/test_keywords.py",
     "tests/unit/plugin_utils/test_numbers.py",
     "tests/unit/plugin_utils/test_shown.py",
+    "tests/unit/test_reading_verbs.py",  # runs whole playbooks against an API server and a registry
 )
 
 

@@ -64,5 +64,4 @@ def test_no_plugin_makes_a_template_of_a_text() -> None:
 def test_only_settings_are_evaluated_by_a_plugin() -> None:
     """The report, the lookups and the inventory's check read settings, which are templates in the inventory. Ansible evaluates no text from elsewhere."""
     found = [relative(path) for path in python_files("plugins") if re.search(r"\bTemplar\b", path.read_text())]
-    # _direct.py evaluates the tasks of Slipway's playbooks; test_direct.py shows that their results stay data.
-    assert found == ["plugins/callback/report.py", *(f"plugins/plugin_utils/_{name}.py" for name in ("direct", "environment", "inventory"))]
+    assert found == ["plugins/callback/report.py", *(f"plugins/plugin_utils/_{name}.py" for name in ("environment", "inventory"))]

@@ -37,7 +37,6 @@ class Play:
 
     ``word``: the variable that the verb's words set. ``fixed``: variables that are always set. ``needs``: the variables without which it makes no
     sense; `a|b` asks for either. ``options``: those that it takes; by default all of the verb's. ``switch``: the option that selects it.
-    ``reads``: the variables with which it only reads. With no others, it runs in a single process (plugin_utils/_direct.py).
     """
 
     playbook: str
@@ -46,7 +45,6 @@ class Play:
     needs: Sequence[str] = ()
     options: Sequence[str] = ()
     switch: str = ""
-    reads: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -238,7 +236,7 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
             ["promote v1.4.0 --candidate v1.4.0-rc.1", "promote v1.4.0 --candidate v1.4.0-rc.1 --service {service} --check"],
             [Play("promote", "version", needs=["version|plan"])],
         ),
-        "waiting": Verb("", "list the promotions that wait", _WAITING, ["waiting", "waiting --withdraw v1.4.0"], [Play("waiting", reads=["report"])], most=0),
+        "waiting": Verb("", "list the promotions that wait", _WAITING, ["waiting", "waiting --withdraw v1.4.0"], [Play("waiting")], most=0),
         "rollout": Verb(
             "[pause|resume|abort|full]",
             "go on with a canary or blue/green rollout, or steer it",
@@ -275,7 +273,7 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
         "key": Verb("NAME", "make the key pair of a person or a pipeline", {}, ["key alice"]),
     },
     "Look": {
-        "status": Verb("", "show the version and health of each service", _STATUS | _SHOWN, ["status"], [Play("status", reads=[*_STATUS, "report"])], most=0),
+        "status": Verb("", "show the version and health of each service", _STATUS | _SHOWN, ["status"], [Play("status")], most=0),
         "logs": Verb("[SERVICE]", "show the logs of a service, or of all", _LOGS, ["logs {service} --follow", "logs {service} --process worker --since 2h"]),
         "open": Verb("[SERVICE]", "print the address of a service, and open it in a browser", {}, ["open {service}"]),
         "costs": Verb(
@@ -283,7 +281,7 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
             "show what each service requests, uses and costs",
             {"days": Option("NUMBER", "look so far back; by default 7"), **_SHOWN},
             ["costs --days 30"],
-            [Play("costs", reads=["days", "report"])],
+            [Play("costs")],
             most=0,
         ),
     },
@@ -351,10 +349,6 @@ VERBS: Mapping[str, Verb] = {name: verb for group in GROUPS.values() for name, v
 def lacking(play: Play, variables: Mapping[str, str]) -> str:
     """Return the first variable that a play needs and does not get, or ""."""
     return next((need.split("|")[0] for need in play.needs if variables.keys().isdisjoint(need.split("|"))), "")
-
-
-def only_reads(playbook: str, variables: Mapping[str, str]) -> bool:
-    return any(play.playbook == playbook and play.reads and variables.keys() <= set(play.reads) for verb in VERBS.values() for play in verb.plays)
 
 
 def spelled(playbook: str, variables: Mapping[str, str]) -> list[str]:

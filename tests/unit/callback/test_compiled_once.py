@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.slipway.platform.plugins.plugin_utils._templates import Entries
 from support.playbooks import HERE, WITHOUT_PRIVATE_NAMES, ansible_playbook
+from support.tree import CHECKOUT
 
 WATCH = """
 import os, sys
@@ -27,13 +28,13 @@ WITHOUT_TEMPLATES = WITHOUT_PRIVATE_NAMES.replace("slipway.", "slipway.platform.
 OURS, SECRET = "a template of the collection", "a-password-in-a-template"
 
 
-def run(folder, *arguments, private_names="present"):
+def run(folder, *arguments, private_names="present", **more):
     """Return the output of a run, and the files that Python compiled for it."""
     (folder / "sitecustomize.py").write_text(WATCH + (WITHOUT_TEMPLATES if private_names == "missing" else ""))
     (folder / "slipway").mkdir(exist_ok=True)
     (log := folder / "compiled").write_text("")
     environ = {"PYTHONPATH": str(folder), "COMPILED": str(log), "XDG_CACHE_HOME": str(folder), "PYTHONDONTWRITEBYTECODE": ""}
-    return ansible_playbook(*arguments, environ=environ).stdout, log.read_text().splitlines()
+    return ansible_playbook(*arguments, environ=environ | more).stdout, log.read_text().splitlines()
 
 
 def status(folder, *arguments, **how):
@@ -51,7 +52,6 @@ def test_a_second_run_compiles_only_the_templates_of_the_user(tmp_path: Path) ->
     assert usual == first == second
     assert always.count("<template>") > once.count("<template>"), "tasks share the templates of a run"
     assert once.count(OURS) > again.count(OURS) == 0
-    assert once.count("<string>") > again.count("<string>") + 100, "the methods of dataclasses"
     assert not [each for each in again if "/module_utils/_environment/inventory/" in each]
     kept = tmp_path / "slipway/templates"
     assert kept.stat().st_mode & 0o777 == 0o600
@@ -73,16 +73,38 @@ def test_a_file_that_cannot_be_trusted_is_removed(tmp_path: Path, spoil) -> None
 
 def test_equal_texts_keep_their_different_meanings(tmp_path: Path) -> None:
     dice, tasks = random.Random(1), []
+    (own := tmp_path / "ansible_collections/slipway/platform/playbooks").mkdir(parents=True)  # only these are kept
+    for name in ("plugins", "meta"):
+        (own.parent / name).symlink_to(CHECKOUT / name)
     parts = ["{{ 'a\\tb' }}", "{{ item }}", "{% if true %}\nx{% endif %}\n", "[[ item ]]", "  {% set a = '\\n' %}{{ a }}", "{{ '\\\\' | length }}"]
     ways = ["", ", trim_blocks=false", ", variable_start_string='[[', variable_end_string=']]'"]
     for number in range(4):
-        (file := tmp_path / f"{number}.j2").write_text(text := "-".join(dice.sample(parts, 4)))
+        (file := own / f"{number}.j2").write_text(text := "-".join(dice.sample(parts, 4)))
         values = [text, *(f"{{{{ lookup('template', '{file}'{way}) }}}}" for way in ways), "{{ item == 1 }}", "{{ item == 1.0 and item == '1' }}"]
         tasks += [{"debug": {"msg": dice.sample(values, len(values))}, "loop": [1, "b"], "when": "item != 'c'"}]
-    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
-    (usual, _), (kept, _) = (run(tmp_path, *HERE, tmp_path / "play.yml", private_names=each) for each in ("missing", "present"))
+    (own / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    how = {"ANSIBLE_COLLECTIONS_PATH": str(tmp_path), "SLIPWAY_OUTPUT": "ansible"}
+    runs = (run(tmp_path, *HERE, own / "play.yml", private_names=each, **how) for each in ("missing", "present"))
+    (usual, always), (kept, once) = runs
+    assert always.count("<template>") > once.count("<template>")
     assert "ok=4 " in usual
     assert kept == usual
+
+
+def test_a_users_template_follows_a_filter_that_comes_later(tmp_path: Path) -> None:
+    """Jinja's compiler reads whether a filter takes the context."""
+    show = {"debug": {"msg": "the bucket is {{ bucket }}"}}
+    bucket = "{% if 'own' is filter %}{{ 'logs' | own }}{% else %}none{% endif %}"
+    tasks = [show, {"include_role": {"name": "naming"}}]
+    own = "jinja2.pass_context(lambda context, name: context['inventory_hostname'] + name)"
+    for name, text in {
+        "play.yml": json.dumps([{"hosts": "all", "gather_facts": False, "vars": {"bucket": bucket}, "tasks": tasks}]),
+        "roles/naming/tasks/main.yml": json.dumps([show]),
+        "roles/naming/filter_plugins/own.py": f"import jinja2\nclass FilterModule:\n filters = lambda _: dict(own={own})",
+    }.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    assert "the bucket is localhostlogs" in run(tmp_path, *HERE, tmp_path / "play.yml")[0]
 
 
 @pytest.mark.parametrize("seed", range(20))

@@ -19,11 +19,10 @@ from pathlib import Path
 from typing import NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotFound, NotReady, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS, only_reads
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, named_services, say
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, plays, words
@@ -31,8 +30,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words imp
 
 MISTAKE, FAILED, INTERRUPTED = 2, 125, 130
 """Exit statuses. Docker uses 125 for its own failures, too, so that they differ from those of most programs."""
-
-_DIRECT = ROOT / "plugins/plugin_utils/_direct_start.py"
 
 _READING = (
     *("api-resources", "api-versions", "auth can-i", "auth whoami", "cluster-info", "describe", "diff", "events", "explain", "get", "help", "logs"),
@@ -75,9 +72,7 @@ def _become(argv: Sequence[str]) -> NoReturn:
 def _play(place: EnvironmentSession, playbook: str, variables: Mapping[str, str]) -> NoReturn:
     os.chdir(place.project)
     given = {name: value for name, value in variables.items() if value}
-    python = Path(place.ansible).resolve().with_name("python")
-    direct = [str(python), "-P", str(_DIRECT)] if only_reads(playbook, given) and python.exists() else []
-    _become([*direct, *place.playbook(playbook, given)])
+    _become(place.playbook(playbook, given))
 
 
 def _file(line: Line, standard: int) -> str:
