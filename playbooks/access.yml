@@ -13,10 +13,19 @@
 
     - name: Read the names that only score.yaml has
       ansible.builtin.include_tasks: tasks/score.yml
-      when: slipway_services | rejectattr('name', 'defined') | length > 0
+      when: door is defined and slipway_services | rejectattr('name', 'defined') | length > 0
 
-    - name: Note the way to the environment
-      ansible.builtin.import_tasks: tasks/inventory_cache.yml
+    - name: Note the way to the environment for ./slipway
+      slipway.platform.door:
+        home: "{{ slipway.home }}"
+        path: "{{ door }}"
+        policy: "{{ __slipway_policy }}"
+        services: "{{ __read | list or slipway_services | map(attribute='name') }}"
+        files: "{{ __read.values() | map(attribute='file') }}"
+        tools_namespace: "{{ slipway.namespaces.postgres }}"
+      vars:
+        __read: "{{ __slipway_score.services | default({}) }}"
+      when: door is defined
 
     # ./slipway names the file of its note, and needs no more: its user may have a kubeconfig of their own.
     - name: End if only the note is wanted

@@ -16,11 +16,6 @@
       tags: always
 
   tasks:
-    # Before the release, because its failure is the time to read logs.
-    - name: Note the way to the environment
-      ansible.builtin.import_tasks: tasks/inventory_cache.yml
-      tags: release
-
     - name: Release the services, and save what that changes
       block:
         - name: Release the services

@@ -61,9 +61,6 @@
     - name: Keep the services as they were released
       ansible.builtin.import_tasks: tasks/rebuild/released.yml
 
-    - name: Note the way to the environment
-      ansible.builtin.import_tasks: tasks/inventory_cache.yml
-
     - name: Release the services
       ansible.builtin.include_tasks: tasks/release.yml
       vars:

@@ -1,6 +1,34 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import task
-from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.door)
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import task
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, spec_of
+
+_SETTINGS: Any = constants  # Ansible adds its settings to this module when it starts
+_OF_FILES = {"host_list", "script", "auto", "yaml", "ini", "toml", "host_group_vars", "memory"}
+"""The plugins for inventories, variables and facts that add nothing which the inventory's files do not show."""
+
+
+class ActionModule(CoreAction):
+    """Only Ansible knows where the values come from."""
+
+    argument_spec = spec_of("door")
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        self._variables = task_vars or {}
+        return super().run(tmp, task_vars)
+
+    def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Noted:  # noqa: ARG002
+        folders = _SETTINGS.DEFAULT_VARS_PLUGIN_PATH
+        plugins = (*_SETTINGS.INVENTORY_ENABLED, *_SETTINGS.VARIABLE_PLUGINS_ENABLED, _SETTINGS.CACHE_PLUGIN)
+        usual = all(name.removeprefix("ansible.builtin.") in _OF_FILES for name in plugins)
+        expands = "$" in str(self._task.args)  # in a path, Ansible replaces it by an environment variable
+        known = usual and not expands and not any(Path(each).is_dir() for each in folders)
+        return task.door(params, check_mode, self._variables, folders if known else None)

@@ -9,8 +9,9 @@ module: door
 short_description: Note the way to an environment for the script slipway
 version_added: 0.1.0
 description:
-  - Writes the settings that C(./slipway) needs into a file, so that it starts without Ansible. The file counts until the inventory changes.
-  - The file is a cache and has no secret. The task never reports a change.
+  - Writes the settings that C(./slipway) needs into a file, and whether they come from files alone.
+    If they do, C(./slipway) keeps them until such a file changes.
+  - The file has no secret. The task never reports a change.
 author: Slipway maintainers (@slipway)
 extends_documentation_fragment: [slipway.platform.home, slipway.platform.controller, slipway.platform.step]
 options:
@@ -19,9 +20,13 @@ options:
     type: path
     required: true
   inventory:
-    description: The inventory's folder.
+    description: Has no effect.
     type: path
-    required: true
+  files:
+    description: The files from which names in O(services) were read.
+    type: list
+    elements: path
+    default: []
   policy:
     description: The environment's policy. The file need not exist.
     type: path
@@ -48,8 +53,7 @@ EXAMPLES = r"""
 - name: Note the way to the environment
   slipway.platform.door:
     home: "{{ slipway.home }}"
-    path: "{{ slipway_state_dir }}/door.json"
-    inventory: "{{ inventory_dir }}"
+    path: "{{ door }}"
     policy: "{{ inventory_dir }}/policy.yml"
     services: [hello]
 """

@@ -9,6 +9,7 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -44,9 +45,9 @@ def named_services(project: Path, known: Mapping[str, Path], environment: str) -
     """Return the services of an environment, as far as they are known without Ansible. That will do for examples and completion."""
     if environment not in known:
         return []
-    inventory = project / known[environment]
-    found = inventory_cache.read(project / ".slipway" / environment / "door.json", inventory)
-    return [name for name in (found.services if found else inventory_cache.written_services(inventory)) if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name)]
+    found = inventory_cache.Cache(project, known[environment]).read()
+    names = found.services if found else inventory_cache.written_services(project / known[environment])
+    return [name for name in names if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name)]
 
 
 @dataclass
@@ -66,14 +67,17 @@ class EnvironmentSession:
 
     @cached_property
     def note(self) -> inventory_cache.Note:
-        path, inventory = self.project / ".slipway" / self.inventory.name / "door.json", self.project / self.inventory
-        if found := inventory_cache.read(path, inventory):
-            return found
-        self.progress(f"reading the inventory {self.inventory}, once after each change")
-        argv = self.playbook("access", {"door": str(path)})
-        done = subprocess.run(argv, cwd=self.project, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-        if found := inventory_cache.read(path, inventory):
-            return found
+        cache = inventory_cache.Cache(self.project, self.inventory)
+        return cache.read() or cache.renew(self._ask_ansible)
+
+    def _ask_ansible(self) -> inventory_cache.Note:
+        self.progress(f"reading the inventory {self.inventory}")
+        with tempfile.TemporaryDirectory() as folder:  # a command beside this one may get another answer
+            path = Path(folder, "door.json")
+            argv = self.playbook("access", {"door": str(path)})
+            done = subprocess.run(argv, cwd=self.project, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+            if not done.returncode and (found := inventory_cache.load(path)):
+                return found
         raise CommandFailed(f"the inventory {self.inventory} can't be used:\n{done.stdout.decode(errors='replace').strip()}")
 
     def service(self, word: str) -> str:

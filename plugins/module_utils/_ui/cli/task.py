@@ -7,6 +7,7 @@ from __future__ import annotations
 import shlex
 import subprocess
 from collections import deque
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, ClassVar
@@ -16,7 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl, lines
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state import inventory_cache
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import constants
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import DEFAULTS
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.inventory_cache import Note
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import pod
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.one_off import Plan, started
 
@@ -25,8 +28,7 @@ _KEPT_LINES, _KEPT_CHARACTERS = 1000, 10_000
 
 @dataclass(frozen=True)
 class Noted:
-    warnings: list[str] = field(default_factory=list)
-    changed: ClassVar[bool] = False  # only a cache
+    changed: ClassVar[bool] = False  # only an answer
 
 
 @dataclass(frozen=True)
@@ -37,13 +39,16 @@ class Ran:
     changed: ClassVar[bool] = True
 
 
-def door(params: dict[str, Any], check_mode: bool, progress: Progress) -> Noted:
-    try:
-        if params["home"] and not check_mode:
-            policy, inventory = str(Path(params["policy"]).absolute()), inventory_cache.digest(Path(params["inventory"]))
-            inventory_cache.Note(params["home"], policy, params["services"], params["tools_namespace"], inventory).write(Path(params["path"]))
-    except OSError as error:  # no reason to stop a release
-        return Noted([f"./slipway will not work, because {params['path']} can't be written: {error}"])
+def door(params: dict[str, Any], check_mode: bool, variables: Mapping[str, Any], plugins: Sequence[str] | None) -> Noted:
+    """``variables``: those of the task, not yet evaluated. ``plugins``: the folders in which a plugin could set more.
+
+    It is None if Ansible has other sources of variables than files.
+    """
+    constant = constants.are_constant([*DEFAULTS, "promotion_policy"], variables)
+    sources = [*params["files"], *plugins] if constant and plugins is not None else None
+    if params["home"] and not check_mode:
+        policy = str(Path(params["policy"]).absolute())
+        Note(params["home"], policy, params["services"], params["tools_namespace"], sources).write(Path(params["path"]))
     return Noted()
 
 

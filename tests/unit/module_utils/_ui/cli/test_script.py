@@ -44,6 +44,9 @@ if words[0] == "get":
 ANSIBLE = """
 import json, os, sys
 variables = {key: value["__ansible_unsafe"] for key, value in json.loads(sys.argv[5]).items()}
+if "door" in variables:
+    with open("note") as note, open(variables["door"], "w") as answer:
+        sys.exit(answer.write(note.read()) and 0)
 number = int(variables["file"].removeprefix("/dev/fd/"))
 if sys.argv[1].endswith("dump"):
     os.write(number, b"the dump")
@@ -70,7 +73,7 @@ class Project:
             (folder / name).write_text(text)
             (folder / name).chmod(script.mode)
         home = {"environment": "prod", "kubeconfig": str(state / "kubeconfig"), "state_dir": str(state), "namespace": "x", "services_namespace": "ns"}
-        inventory_cache.Note(home, str(folder / "policy.yml"), ["shop"], "postgres", inventory_cache.digest(self.inventory)).write(state / "door.json")
+        inventory_cache.Note(home, str(folder / "policy.yml"), ["shop"], "postgres", []).write(folder / "note")
         self.answers = {
             "ns/deployments": {"items": [{"metadata": {"name": "shop", "labels": LABELS}, "spec": {"template": TEMPLATE}}]},
             "postgres/pods": {"items": [running("postgres-0")]},
@@ -86,7 +89,8 @@ class Project:
 
     def run(self, *words, stdin="", python=()):
         with self.start(*words, python=python) as process:
-            return (*process.communicate(stdin, timeout=120), process.returncode)
+            out, err = process.communicate(stdin, timeout=120)
+        return out, err.removeprefix("slipway: reading the inventory inventories/prod\n"), process.returncode
 
     def calls(self, first):
         return [words for words in map(json.loads, (self.folder / "calls").read_text().splitlines()) if words[0] == first]
@@ -329,14 +333,6 @@ def test_streams_reach_playbooks_beside_ansibles_own(project):
 def test_a_secret_in_an_argument_is_refused_and_not_repeated(project, words):
     out, err, status = project.run("secret", *words.split())
     assert (out, status, "hunter2" in err) == ("", 2, False)
-
-
-def test_the_note_ends_with_a_change_of_the_inventory(project):
-    path = project.folder / ".slipway/prod/door.json"
-    assert inventory_cache.read(path, project.inventory)
-    (project.inventory / "group_vars/all").mkdir(parents=True)
-    (project.inventory / "group_vars/all/more.yml").write_text("slipway_namespace: other")
-    assert inventory_cache.read(path, project.inventory) is None
 
 
 def test_the_script_that_earlier_projects_have_still_works(tmp_path):
