@@ -13,7 +13,10 @@ FLAGS = ("check", "diff", "verbose", "tags")
 
 @dataclass(frozen=True)
 class Option:
-    """``value``: its name in the help; empty for a switch, which sets its variable to ``means``. ``variable``: by default the option's name."""
+    """``value``: its name in the help; empty for a switch, which sets its variable to ``means``. ``variable``: by default the option's name.
+
+    ``beside``: the option without which it would have no effect.
+    """
 
     value: str
     help: str
@@ -21,6 +24,7 @@ class Option:
     variable: str = ""
     means: str = "true"
     choices: Sequence[str] = ()
+    beside: str = ""
 
     @property
     def is_path(self) -> bool:
@@ -93,7 +97,7 @@ _DEPLOY = {
 _PLANNED = {
     **_SERVICE,
     "provision": Option("", "after the gates, first create or update what the version needs"),
-    "save": Option("FILE", "save the plan of a run with --check"),
+    "save": Option("FILE", "save the plan of a run with --check", beside="check"),
     **_REQUESTER,
     **_SIGNER,
     **_PATIENCE,
@@ -144,7 +148,7 @@ _BYPASS = {
 }
 _WAITING = {
     "withdraw": Option("VERSION", "remove this version from the list"),
-    "service": Option("SERVICE", "with --withdraw: only this service's promotion"),
+    "service": Option("SERVICE", "with --withdraw: only this service's promotion", beside="withdraw"),
     "file": Option("FILE", "write the list as JSON", variable="path"),
     **_CHECK,
     **_SHOWN,
@@ -205,7 +209,11 @@ _LOGS = {
     "pod": Option("NAME", "only this pod, also if it is gone"),
 }
 _STATUS = {"strict": Option("", "fail unless all services are healthy and run the intended version"), "parts": Option("", "list the parts of each role")}
-_DUMP = {"file": Option("FILE", "write this file instead of standard output"), "format": Option("FORMAT", "custom or plain"), **_RESOURCE}
+_DUMP = {
+    "file": Option("FILE", "write this file instead of standard output"),
+    "format": Option("FORMAT", "custom or plain", choices=["custom", "plain"]),
+    **_RESOURCE,
+}
 _FILE = {"file": Option("FILE", "read this file instead of standard input")}
 _PART = {"resource": Option("NAME", "only this resource of score.yaml")}
 _STORE = {"key": Option("FILE", "your private key for the backups"), "history": Option("NAME", "read an earlier history of the backups")}
@@ -279,7 +287,7 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
         "costs": Verb(
             "",
             "show what each service requests, uses and costs",
-            {"days": Option("NUMBER", "look so far back; by default 7"), **_SHOWN},
+            {"days": Option("DAYS", "look so far back; by default 7"), **_SHOWN},
             ["costs --days 30"],
             [Play("costs")],
             most=0,

@@ -52,7 +52,7 @@ def files(collection: Path, name: str) -> list[File]:
         *(_read(path, path.relative_to(template).as_posix()) for path in _below(template)),
         File("requirements.txt", _pinned((collection / "requirements.txt").read_text(), (collection / "requirements.lock").read_text())),
         *_inventories(collection, lambda folder: folder not in GUESTS),
-        *(_read(collection / own, own) for own in ("slipway", ".gitignore", LAST)),
+        *(_read(collection / own, own) for own in ("slipway", ".gitattributes", ".gitignore", LAST)),
     ]
     return _named(found, name)
 

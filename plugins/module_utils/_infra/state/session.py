@@ -15,7 +15,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import Any, TextIO
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import one_of
@@ -28,11 +28,20 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state impo
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
 
 OWN_KUBECONFIG = "SLIPWAY_KUBECONFIG"
+_CONFIRM = "--confirm {} right after the verb"
+
+
+def show(text: str, stream: TextIO | None = None) -> None:
+    """Print to standard output or ``stream``. As a playbook does, go on without it if its reader has ended."""
+    try:
+        print(text, file=stream, flush=True)
+    except BrokenPipeError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), (stream or sys.stdout).fileno())
 
 
 def say(text: str) -> None:
     """Write to standard error, because standard output belongs to logs, dumps and programs."""
-    print(f"slipway: {printable(text, lines=True)}", file=sys.stderr, flush=True)
+    show(f"slipway: {printable(text, lines=True)}", sys.stderr)
 
 
 def inventories(project: Path) -> dict[str, Path]:
@@ -108,12 +117,17 @@ class EnvironmentSession:
             raise NotFound(unknown)
         return dict(read_json_file(path, KEPT)[path.stem]) if path.exists() else {}
 
+    def check_confirm(self) -> None:
+        """Refuse an answer that names another environment, also where nothing would ask: the user meant that one."""
+        if self.confirm not in (None, self.inventory.name):
+            Change(self.note.home["environment"], Path(self.note.policy), "").check(self.confirm or "", _CONFIRM)
+
     def ask(self, action: str) -> str:
         """Return the environment's name if it has a policy and the user has confirmed the action, or "" if it has none."""
         change = Change(self.note.home["environment"], Path(self.note.policy), printable(action))
         if not change.guarded:
             return ""
-        change.check(_typed(change.question) if self.confirm is None else self.confirm, "--confirm {} right after the verb")
+        change.check(_typed(change.question) if self.confirm is None else self.confirm, _CONFIRM)
         return change.environment
 
     def consent(self, action: str) -> None:

@@ -12,26 +12,33 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.verbs impor
 FILES = ":files"
 """The answer that leaves the word to the shell's completion of paths."""
 
+# The shell gives the command as typed. An assignment expands its quotes, `~` and variables; Tab must run no command in it.
+_EXPAND = r"""case $door in *'$('*|*'`'*|*[\<\>=]'('*) return;; esac
+  eval "door=$door" 2>/dev/null || return"""
+_NAMES = r"slipway slipway\" slipway\'"  # a path in quotes ends with one
 # bash cuts --name=value into three words, and zsh keeps it as one.
 _SCRIPTS = {
     "bash": f"""\
 _slipway() {{
-  local word
+  local word door=$1
   COMPREPLY=()
+  {_EXPAND}
   while IFS= read -r word; do
     if [[ $word == {FILES} ]]; then compopt -o default; else COMPREPLY+=("$word"); fi
-  done < <("${{1/#\\~/$HOME}}" completion words "${{COMP_WORDS[@]:1:COMP_CWORD}}" 2>/dev/null)
+  done < <("$door" completion words "${{COMP_WORDS[@]:1:COMP_CWORD}}" 2>/dev/null)
 }}
-complete -F _slipway slipway ./slipway""",
+complete -F _slipway ./slipway {_NAMES}""",
     "zsh": f"""\
 _slipway() {{
   local -a found
-  found=(${{(f)"$(${{~words[1]}} completion words "${{(@)words[2,CURRENT]}}" 2>/dev/null)"}})
+  local door=$words[1]
+  {_EXPAND}
+  found=(${{(f)"$($door completion words "${{(@)words[2,CURRENT]}}" 2>/dev/null)"}})
   compset -P 1 '--*='
   if [[ $found == {FILES} ]]; then _files; else compadd -a found; fi
 }}
 (( $+functions[compdef] )) || {{ autoload -Uz compinit && compinit -i; }}
-compdef _slipway slipway""",
+compdef _slipway {_NAMES}""",
 }
 Services = Callable[[str], Sequence[str]]
 

@@ -4,11 +4,11 @@
 
 from __future__ import annotations
 
-import subprocess
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, show
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import programs
 
 _NEXT = """
 local-stage and local-prod are ready. To promote a build into them:
@@ -30,7 +30,7 @@ def add(host: EnvironmentSession) -> int:
             return status
     if status := _run(host, "scan", services_only="true"):
         return status
-    print(_NEXT)
+    show(_NEXT)
     return 0
 
 
@@ -41,4 +41,4 @@ def _provision(guest: EnvironmentSession) -> int:
 
 
 def _run(place: EnvironmentSession, playbook: str, *options: str, **variables: str) -> int:
-    return subprocess.run([*place.playbook(playbook, variables), *options], cwd=place.project, check=False).returncode
+    return programs.playbook([*place.playbook(playbook, variables), *options], place.project)

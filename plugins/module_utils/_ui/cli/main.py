@@ -7,16 +7,14 @@ from __future__ import annotations
 import _thread
 import os
 import signal
-import subprocess
 import sys
 import threading
 from collections.abc import Callable, Collection, Mapping, Sequence
-from contextlib import closing, suppress
+from contextlib import closing
 from dataclasses import replace
 from functools import partial
 from itertools import takewhile
 from pathlib import Path
-from typing import NoReturn
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
@@ -24,11 +22,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SECRET, VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, named_services, say
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, plays, words
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, named_services, say, show
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, plays, programs, words
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
 
-MISTAKE, FAILED, INTERRUPTED = 2, 125, 130
+MISTAKE, FAILED = 2, 125
 """Exit statuses. Docker uses 125 for its own failures, too, so that they differ from those of most programs."""
 
 _READING = (
@@ -46,33 +44,30 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
         known = inventories(project)
         services = partial(named_services, project, known)
         if argv[:1] == ["completion"] and (argv[0] not in known or "".join(argv[1:2]) not in VERBS):
-            print(completion.answer(argv[1:], known, services))
+            show(completion.answer(argv[1:], known, services))
             return 0
         line = words.read(argv, known, services)
         if line.help:
-            print(line.help)
+            show(line.help)
             return 0
-        return _VERBS.get(line.verb, _plain)(EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm")), line)
+        for note in line.notes:
+            say(note)
+        place = EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm"))
+        place.check_confirm()
+        return _VERBS.get(line.verb, _plain)(place, line)
     except SlipwayError as error:
         say(error.message)
         return MISTAKE if isinstance(error, InvalidInput) else FAILED
     except KeyboardInterrupt:
-        return INTERRUPTED
-
-
-def _become(argv: Sequence[str]) -> NoReturn:
-    """Replace this process, so that signals and the exit status need no passing on."""
-    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and programs would inherit that
-    os.execv(argv[0], list(argv))
+        return programs.INTERRUPTED
 
 
 # -- verbs with a playbook
 
 
-def _play(place: EnvironmentSession, playbook: str, variables: Mapping[str, str]) -> NoReturn:
-    os.chdir(place.project)
+def _play(place: EnvironmentSession, playbook: str, variables: Mapping[str, str]) -> int:
     given = {name: value for name, value in variables.items() if value}
-    _become(place.playbook(playbook, given))
+    return programs.playbook(place.playbook(playbook, given), place.project)
 
 
 def _file(line: Line, standard: int) -> str:
@@ -92,16 +87,18 @@ def _inherited(descriptor: int) -> str:
 
 
 def _plain(place: EnvironmentSession, line: Line) -> int:
-    _play(place, *plays.call(line))
+    return _play(place, *plays.call(line))
 
 
 def _dump(place: EnvironmentSession, line: Line) -> int:
-    _play(place, "dump", line.options | {"service": line.service, "file": _file(line, 1)})
+    return _play(place, "dump", line.options | {"service": line.service, "file": _file(line, 1)})
 
 
 def _load(place: EnvironmentSession, line: Line) -> int:
     service, file = line.service and place.service(line.service), _file(line, 0)
-    _play(place, "load", line.options | {"service": service, "file": file, "confirm": place.ask(f"replace the data of {service or 'the service'} with a dump")})
+    return _play(
+        place, "load", line.options | {"service": service, "file": file, "confirm": place.ask(f"replace the data of {service or 'the service'} with a dump")}
+    )
 
 
 def _restore(place: EnvironmentSession, line: Line) -> int:
@@ -133,12 +130,12 @@ def _secret(place: EnvironmentSession, line: Line) -> int:
     action, service, name = _secret_words(place, line)
     variables = {"service": service, "secret": name, "check": line.options.get("check", "")}
     if action == "list":
-        _play(place, "secret", variables | {"list": "true"})
+        return _play(place, "secret", variables | {"list": "true"})
     file = _file(line, 0) if action == "import" else ""
     variables["confirm"] = "" if variables["check"] else place.ask(f"{action} the secret {name}" if name else "import secrets")
     if action == "set":
-        _play(place, "secret", variables | {"file": _prompt(name) if os.isatty(0) and "file" not in line.options else _file(line, 0)})
-    _play(place, "secret", variables | ({"dotenv": file} if file else {"unset": "true"}))
+        return _play(place, "secret", variables | {"file": _prompt(name) if os.isatty(0) and "file" not in line.options else _file(line, 0)})
+    return _play(place, "secret", variables | ({"dotenv": file} if file else {"unset": "true"}))
 
 
 def _secret_words(place: EnvironmentSession, line: Line) -> tuple[str, str, str]:
@@ -157,11 +154,11 @@ def _secret_words(place: EnvironmentSession, line: Line) -> tuple[str, str, str]
 
 
 def _prompt(name: str) -> str:
-    import getpass
+    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import prompt
 
+    value = prompt.secret(name)
     reading, writing = os.pipe()
-    with suppress(EOFError):
-        os.write(writing, getpass.getpass(f"Value of {name} (not shown): ").encode())  # a terminal's line is shorter than a pipe
+    os.write(writing, value)  # a terminal's line is shorter than a pipe
     os.close(writing)
     return _inherited(reading)
 
@@ -175,7 +172,7 @@ def _add_prod(place: EnvironmentSession, _line: Line) -> int:
 def _key(place: EnvironmentSession, line: Line) -> int:
     from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import key
 
-    print(key.make(place.project, place.project / place.inventory, line))
+    show(key.make(place.project, place.project / place.inventory, line))
     return 0
 
 
@@ -244,19 +241,14 @@ def _run(place: EnvironmentSession, line: Line) -> int:
     if os.isatty(2):
         say(f"starting a pod with {plan.container['image']}")
     with one_off.started(place.kubectl, plan, seconds, say) as container:
-        return _status_of(place.kubectl.argv("exec", *_streams(), *container, "--", *pod.command(line.rest or pod.SHELL)))
-
-
-def _status_of(argv: Sequence[str]) -> int:
-    status = subprocess.run(argv, check=False).returncode
-    return status if status >= 0 else 128 - status
+        return programs.status_of(place.kubectl.argv("exec", *_streams(), *container, "--", *pod.command(line.rest or pod.SHELL)))
 
 
 def _restart(place: EnvironmentSession, line: Line) -> int:
     found = place.kubectl.workloads(place.service(line.service), ["deployments"])
     chosen = [found[one_of("process", line.options["process"], found)]] if "process" in line.options else found.values()
     names = [f"deployment/{each['metadata']['name']}" for each in chosen]
-    return _status_of(place.kubectl.argv("rollout", "restart", *names)) or _status_of(place.kubectl.argv("rollout", "status", *names))
+    return programs.status_of(place.kubectl.argv("rollout", "restart", *names)) or programs.status_of(place.kubectl.argv("rollout", "status", *names))
 
 
 def _psql(place: EnvironmentSession, line: Line) -> int:
@@ -268,7 +260,7 @@ def _psql(place: EnvironmentSession, line: Line) -> int:
     place.consent(f"use psql as {binding['service']}")  # without its arguments, which may have secrets
     try:
         with psql.session(place.kubectl, postgres, binding) as words:
-            return _status_of(place.kubectl.argv("exec", *_streams(), *words, *line.rest))
+            return programs.status_of(place.kubectl.argv("exec", *_streams(), *words, *line.rest))
     except CommandFailed:
         if place.kubectl.items("deployments", labels.ASLEEP):
             raise NotReady(f"{line.environment} is asleep, and so are its databases. To start them: ./slipway {line.environment} wake") from None
@@ -281,7 +273,7 @@ def _open(place: EnvironmentSession, line: Line) -> int:
     if service and service not in urls:
         raise NotFound(f"{service} has no address: it is not released, or its score.yaml has no resource of type route")
     url = urls[one_of("service", service, urls)]
-    print(printable(url), flush=True)
+    show(printable(url))
     # Without a desktop, Python would start a browser in the terminal.
     if url.startswith(("https://", "http://")) and (sys.platform == "darwin" or {"BROWSER", "DISPLAY", "WAYLAND_DISPLAY"} & set(os.environ)):
         import webbrowser
@@ -293,7 +285,7 @@ def _open(place: EnvironmentSession, line: Line) -> int:
 def _kubectl(place: EnvironmentSession, line: Line) -> int:
     if action := kubectl_change(line.rest):
         place.consent(action)
-    _become(place.kubectl.argv(*line.rest))
+    programs.become(place.kubectl.argv(*line.rest))
 
 
 def kubectl_change(arguments: Sequence[str]) -> str:

@@ -26,8 +26,10 @@ def call(line: Line) -> tuple[str, dict[str, str]]:
         wanted = verb.usage.strip("[]") if need == play.word else f"--{need} {verb.options[need].value}"
         example = verb.examples[0].format(service="SERVICE")
         raise InvalidInput(f"{line.verb} needs {wanted}, as in: ./slipway {line.environment} {example}")
-    if verb.options.get("save") and "save" in variables and "check" not in variables:
-        raise InvalidInput("--save saves a plan that is not carried out: add --check")
+    for name in line.options:
+        if (other := verb.options[name].beside) and other not in line.options:
+            wanted = f"--{other} {verb.options[other].value}".strip()
+            raise InvalidInput(f"--{name} has no effect without --{other}: add {wanted}, or leave it out")
     return play.playbook, variables
 
 
@@ -44,8 +46,6 @@ def _options(verb: Verb, play: Play, line: Line) -> dict[str, str]:
         if name not in taken:
             word = verb.usage.strip("[]")
             raise InvalidInput(f"{line.verb} takes --{name} only {'without' if play.word else 'with'} a {word}: leave it out, or see --help")
-        if option.choices and value not in option.choices:
-            raise InvalidInput(f"--{name} does not know `{value}`; {did_you_mean(value, option.choices)}")
         if setters.setdefault(taken[name], name) != name:
             raise InvalidInput(f"write either --{setters[taken[name]]} or --{name}")
         found[taken[name]] = absolute(value) if option.is_path else value if option.value else option.means

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, nearest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import seconds_in
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import GROUPS, SECRET, VERBS, Option, Verb
 
 _ELSEWHERE = {
@@ -34,13 +35,14 @@ _ELSEWHERE = {
 }
 """The words of other tools."""
 _OPTIONS_ELSEWHERE = {"--tags": "--role", "--dry-run": "--check"}
+_UNITS = {"SECONDS": 1, "DAYS": 86400}
 _HELP = ("--help", "-h", "help")
 _EXAMPLES = ("deploy", "status", "logs", "run", "psql", "secret", "verify", "restore", "rollback")
 
 
 @dataclass(frozen=True)
 class Line:
-    """A command line. With ``help``, nothing else is to be done. A switch has the value "true"."""
+    """A command line. With ``help``, nothing else is to be done. A switch has the value "true". ``notes``: for the user."""
 
     environment: str = ""
     verb: str = ""
@@ -48,6 +50,7 @@ class Line:
     options: dict[str, str] = field(default_factory=dict)
     rest: list[str] = field(default_factory=list)
     help: str = ""
+    notes: list[str] = field(default_factory=list)
 
     @property
     def service(self) -> str:
@@ -114,11 +117,23 @@ def _take_option(line: Line, flag: str, name: str, given: str | None, left: list
     """Add an option to the line. ``given``: the text after its `=`; without it, the value is taken from ``left``."""
     option = VERBS[line.verb].options[name]
     value = _value(flag, option, given, left)
-    if name in ("signer", "service") and line.options.get(name, value) != value:  # of others, the last one counts
-        raise InvalidInput(f"{line.verb} got --{name} twice: run the command once for each")
+    _check_value(f"--{name}", option, value)
+    if line.options.get(name, value) != value and not option.is_list:
+        if name in ("signer", "service"):
+            raise InvalidInput(f"{line.verb} got --{name} twice: run the command once for each")
+        line.notes.append(f"{line.verb} got --{name} twice: `{value}` counts, and `{line.options[name]}` does not")
     if option.is_list and left and not left[0].startswith("-") and "/" not in left[0]:  # an image may follow
         raise InvalidInput(f"{flag} takes one word: join its items with commas, as in {flag} a,b")
     line.options[name] = f"{line.options[name]},{value}" if option.is_list and name in line.options else value
+
+
+def _check_value(flag: str, option: Option, value: str) -> None:
+    if option.choices and value not in option.choices:
+        raise InvalidInput(f"{flag} does not know `{value}`; {did_you_mean(value, option.choices)}")
+    if (unit := _UNITS.get(option.value)) and not (value.isascii() and value.isdecimal()):
+        count, rest = divmod(seconds_in(value) or 0, unit)
+        spelling = f"{flag} {count}" if count and not rest else "a whole number, without a unit"
+        raise InvalidInput(f"{flag} is `{value}`, but takes a number of {option.value.lower()}: write {spelling}")
 
 
 def _meant(verb: Verb, flag: str, following: str) -> str | None:

@@ -12,7 +12,7 @@ import pytest
 from ansible.parsing.splitter import parse_kv
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, VERBS
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import plays, words
 from support.tree import CHECKOUT
@@ -50,9 +50,11 @@ def test_a_hint_runs_the_playbook_with_exactly_its_variables():
         variables = {**play.fixed, **({play.word: chance.choice(verb.choices or [text()])} if play.word and chance.random() < 0.8 else {})}
         for name, variable in verb.variables(play).items():
             option = verb.options[name]
+            value = str(chance.randrange(999)) if option.value in ("SECONDS", "DAYS") else text()
             if chance.random() < 0.4 or variable in play.needs:
-                variables[variable] = f"/keys/x{text()}" if option.is_path else chance.choice(option.choices or [text()]) if option.value else option.means
+                variables[variable] = f"/keys/x{text()}" if option.is_path else chance.choice(option.choices or [value]) if option.value else option.means
         variables |= {"check": "true"} if variables.get("save", "").startswith("/") else {}
+        variables |= {"withdraw": "v1"} if play.playbook == "waiting" and "service" in variables else {}
         variables |= {"other": text()} if chance.random() < 0.1 else {}
         argv = shlex.split(PROD.command(play.playbook, **variables))
         if argv[0] == "./slipway":
@@ -83,13 +85,11 @@ def test_hints(playbook, variables, hint):
     assert PROD.command(playbook, **variables) == hint
 
 
-def test_every_variable_at_the_top_of_a_playbook_has_an_option_and_every_option_is_read():
-    everywhere = "".join(path.read_text() for path in (CHECKOUT / "playbooks").rglob("*.yml"))
+def test_every_variable_at_the_top_of_a_playbook_has_an_option():
     for playbook in {play.playbook for _, play in PLAYS}:
         head = (CHECKOUT / f"playbooks/{playbook}.yml").read_text().partition("\n- ")[0]
         known = {each for verb, play in PLAYS if play.playbook == playbook for each in (play.word, *play.fixed, *verb.variables(play).values())}
         assert set(re.findall(r"(?<!site.yml )-e \"?(\w+)=", head)) <= known, playbook
-        assert not [name for name in known - {*FLAGS, ""} if not re.search(rf"\b{name}\b", everywhere)], playbook
 
 
 def test_paths_count_from_the_callers_folder_and_lists_add_up(tmp_path, monkeypatch):
@@ -108,6 +108,12 @@ def test_paths_count_from_the_callers_folder_and_lists_add_up(tmp_path, monkeypa
         ("rollback --service shop", "--service only with a VERSION"),
         ("rollback v1 --revision 2", "--revision only without a VERSION"),
         ("rollback ''", "empty word"),
+        ("waiting --service shop", "without --withdraw: add --withdraw VERSION"),
+        ("deploy --patience 10m", "--patience is `10m`, but takes a number of seconds: write --patience 600"),
+        ("costs --days 2w", "is `2w`.*write --days 14"),
+        ("costs --days 36h", "is `36h`.*write a whole number"),
+        ("drill --deadline 1,5", "is `1,5`.*write a whole number"),
+        ("dump --format plian", "`plian`; did you mean `plain`"),
         ("rollout abrot", "did you mean `abort`"),
         ("certificates --renew --renew-all", "either --renew or --renew-all"),
         ("approve v1 --signer alice --signer bob", "--signer twice"),

@@ -317,6 +317,15 @@ def test_under_a_policy_nothing_happens_without_the_name(project, words):
     assert not [*project.calls("create"), *project.calls("delete"), *project.calls("exec")]
 
 
+def test_an_answer_that_names_another_environment_is_refused_also_without_a_policy(project):
+    out, err, status = project.run("kubectl", "--confirm", "stage", "delete", "pvc", "data")
+    assert (out, status, "not the name of this environment" in err, project.calls("delete")) == ("", 125, True, [])
+
+
+def test_an_option_that_a_later_one_replaces_is_named(project):
+    assert "`2` counts, and `1` does not" in project.run("logs", "--lines", "1", "-n", "2")[1]
+
+
 def test_streams_reach_playbooks_beside_ansibles_own(project):
     out, err, _ = project.run("dump")
     assert (out, json.loads(err)[0]) == ("the dump", "slipway.platform.dump")

@@ -1,0 +1,50 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Start the programs that verbs pass their words to, and turn their ends into exit statuses."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import NoReturn
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.command import tethered
+
+INTERRUPTED = 130
+_ANSIBLE_INTERRUPTED = 99
+_CLEANUP_SECONDS = 2
+
+
+def become(argv: Sequence[str]) -> NoReturn:
+    """Replace this process, so that signals and the exit status need no passing on."""
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and programs would inherit that
+    os.execv(argv[0], list(argv))
+
+
+def status_of(argv: Sequence[str]) -> int:
+    return _as_in_a_shell(subprocess.run(argv, check=False).returncode)
+
+
+def playbook(argv: Sequence[str], project: Path) -> int:
+    """Run ansible-playbook as a child, because it has a status of its own for Ctrl-C. It ends with this process."""
+    with subprocess.Popen(tethered(argv), cwd=project, close_fds=False) as child:  # it may read or write a descriptor
+        try:
+            status = child.wait()
+        except KeyboardInterrupt:
+            # A terminal sends Ctrl-C to the child, too, and a second one would cut its cleanup short.
+            with suppress(subprocess.TimeoutExpired, KeyboardInterrupt):
+                child.wait(_CLEANUP_SECONDS)
+            child.send_signal(signal.SIGINT)
+            return INTERRUPTED if child.wait() else 0
+        except SystemExit:  # SIGTERM or SIGHUP
+            child.terminate()
+            raise
+    return INTERRUPTED if status == _ANSIBLE_INTERRUPTED else _as_in_a_shell(status)
+
+
+def _as_in_a_shell(status: int) -> int:
+    return status if status >= 0 else 128 - status
