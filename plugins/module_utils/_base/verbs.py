@@ -211,7 +211,7 @@ _LOGS = {
 _STATUS = {"strict": Option("", "fail unless all services are healthy and run the intended version"), "parts": Option("", "list the parts of each role")}
 _DUMP = {
     "file": Option("FILE", "write this file instead of standard output"),
-    "format": Option("FORMAT", "custom or plain", choices=["custom", "plain"]),
+    "format": Option("FORMAT", "custom or plain"),
     **_RESOURCE,
 }
 _FILE = {"file": Option("FILE", "read this file instead of standard input")}

@@ -113,7 +113,7 @@ def test_paths_count_from_the_callers_folder_and_lists_add_up(tmp_path, monkeypa
         ("costs --days 2w", "is `2w`.*write --days 14"),
         ("costs --days 36h", "is `36h`.*write a whole number"),
         ("drill --deadline 1,5", "is `1,5`.*write a whole number"),
-        ("dump --format plian", "`plian`; did you mean `plain`"),
+        ("deploy --start emtpy", "`emtpy`; did you mean `empty`"),
         ("rollout abrot", "did you mean `abort`"),
         ("certificates --renew --renew-all", "either --renew or --renew-all"),
         ("approve v1 --signer alice --signer bob", "--signer twice"),
