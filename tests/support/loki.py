@@ -20,18 +20,31 @@ from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 USERNAME, TENANT = "slipway", "shop"
+_DROP = " | drop detected_level"
 _LARGEST = 4 << 20
 _TEXT = r'"(?:[^"\\]|\\.)*"'
 _QUERY = re.compile(rf"\{{((?:\w+(?:=~?|!~){_TEXT},?)+)\}}(?: \|= ({_TEXT}))?")
 
 
+def _nanoseconds(text: str) -> int:
+    whole, _, fraction = text.removesuffix("Z").partition(".")
+    return int(datetime.fromisoformat(f"{whole}Z").timestamp()) * 10**9 + int(fraction.ljust(9, "0"))
+
+
 @dataclass
 class Loki:
-    """``lines``: the labels of each line, by its stream, time and text. Loki keeps a repeated one once."""
+    """``lines``: the labels of each line, by its stream, time and text. Loki keeps a repeated one once.
+
+    ``longest``, in seconds, and ``largest`` are max_query_length and max_entries_limit_per_query.
+    ``levels``: like Loki 3, it knows the stage drop, and without it answers with a stream for each detected level.
+    """
 
     password: str
     lines: dict[tuple[str, str, str], dict[str, str]] = field(default_factory=dict)
     refused: int = 0
+    longest: int = 721 * 3600
+    largest: int = 5000
+    levels: bool = True
 
     def push(self, body: bytes) -> tuple[int, Any]:
         if len(body) > _LARGEST:
@@ -46,27 +59,37 @@ class Loki:
                 self.lines[json.dumps(stream["stream"]), time, text] = stream["stream"]
         return 204, None
 
-    def query(self, query: str, start="1970-01-01T00Z", end="3000-01-01T00Z", limit="100", direction="backward"):
-        first, after = (datetime.fromisoformat(each).timestamp() * 1e9 for each in (start, end))
+    def query(self, query: str, start="", end="3000-01-01T00:00:00Z", limit="100", direction="backward"):
+        first, after = _nanoseconds(start) if start else 0, _nanoseconds(end)
         if after <= first:
             return 400, "the end must be after the start"
-        if not (parsed := _QUERY.fullmatch(query)):
+        if not (parsed := _QUERY.fullmatch(query.removesuffix(_DROP) if self.levels else query)):
             return 400, "parse error"
-        if int(limit) > 5000:
-            return 400, "max entries limit per query exceeded"
+        if start and after - first > self.longest * 10**9:
+            lengths = f"query length: {(after - first) // 10**9}s, limit: {self.longest}s"
+            return 400, f"the query time range exceeds the limit ({lengths})"
+        if int(limit) > self.largest:
+            numbers = f"limit > max_entries_limit_per_query ({limit} > {self.largest})"
+            return 400, f"max entries limit per query exceeded, {numbers}"
         conditions = [(name, test, json.loads(text)) for name, test, text in re.findall(rf"(\w+)(=~?|!~)({_TEXT})", parsed[1])]
 
         def fits(label: str, test: str, value: str) -> bool:
             return label == value if test == "=" else bool(re.fullmatch(value, label)) == (test == "=~")
 
         found = [
-            {"stream": labels, "values": [[time, text]]}
-            for (_, time, text), labels in sorted(self.lines.items(), key=lambda each: int(each[0][1]), reverse=direction == "backward")
+            (stream, time, text)
+            for (stream, time, text), labels in sorted(self.lines.items(), key=lambda each: int(each[0][1]))
             if first <= int(time) < after
             and json.loads(parsed[2] or '""') in text
             and all(fits(labels.get(name, ""), test, value) for name, test, value in conditions)
         ]
-        return 200, {"status": "success", "data": {"resultType": "streams", "result": found[: int(limit)]}}
+        streams: dict[str, list[list[str]]] = {}
+        for stream, time, text in (found[::-1] if direction == "backward" else found)[: int(limit)]:
+            level = {"detected_level": "error" if "error" in text.lower() else "unknown"}
+            labels = json.loads(stream) | (level if self.levels and not query.endswith(_DROP) else {})
+            streams.setdefault(json.dumps(labels), []).append([time, text])
+        result = [{"stream": json.loads(stream), "values": values} for stream, values in streams.items()]
+        return 200, {"status": "success", "data": {"resultType": "streams", "result": result}}
 
     def handler(self) -> type[BaseHTTPRequestHandler]:
         loki = self

@@ -4,20 +4,22 @@
 
 from __future__ import annotations
 
-import heapq
 import json
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
+from operator import attrgetter
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 from urllib.parse import urlencode
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.loki_parts import Parts, rfc3339
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address, Server
 
 if TYPE_CHECKING:  # the daily commands start without the client
@@ -25,6 +27,7 @@ if TYPE_CHECKING:  # the daily commands start without the client
 
 _LABEL = "kubernetes.pod_labels."
 _GENERATED = "-[a-z0-9]+-[a-z0-9]{5}"  # by a Deployment or a CronJob and then by its ReplicaSet or Job
+_AHEAD = timedelta(hours=1)  # the nodes' clocks may be ahead of this machine's
 
 
 @dataclass(frozen=True)
@@ -59,7 +62,8 @@ class VictoriaLogs:
     server: Server
     most: ClassVar[int] = 20_000
 
-    def lines(self, search: Search) -> list[StoredLine]:
+    def lines(self, search: Search, _warn: Callable[[str], None]) -> list[StoredLine]:
+        """VictoriaLogs keeps no order among lines of one time, so their order is that of its answer."""
         body = self.server.send("/select/logsql/query?" + urlencode({"query": _logsql(search)}))
         return [_joined(read_json(each, "a line of the log store")) for each in body.splitlines()]
 
@@ -85,20 +89,29 @@ class Loki:
     server: Server
     environment: str
     most: ClassVar[int] = 5_000
-    """By default, Loki refuses to return more (max_entries_limit_per_query)."""
 
-    def lines(self, search: Search) -> list[StoredLine]:
-        """Without ``since``, search the last week: Loki needs a start, and refuses long ranges."""
+    def lines(self, search: Search, warn: Callable[[str], None]) -> list[StoredLine]:
+        """Return the lines in the order of writing. Without ``since``, search the last week: Loki needs a start.
+
+        ``warn`` gets the reasons why some lines are missing. Raise the error of a request only if no line was found.
+        """
         start, most = search.since or utc_now() - timedelta(days=7), min(search.most, self.most)
-        queries = [{"query": _logql(self.environment, search)}]
+        queries = [(_logql(self.environment, search), utc_now() + _AHEAD)]
         # That query leaves out whole pods, but a node keeps only the last two runs of a container.
         for (pod, container), end in search.restarted.items():
-            if end > start:
-                earlier = replace(search, process="", pod=pod, without={})
-                queries.append({"query": _logql(self.environment, earlier, container), "end": stamp(end)})
-        newest = {"start": stamp(start), "limit": str(most), "direction": "backward"}
-        answers = (self.server.read("/loki/api/v1/query_range", each | newest, _of_streams) for each in queries)
-        return heapq.nlargest(most, (line for answer in answers for line in answer))
+            earlier = replace(search, process="", pod=pod, without={})
+            queries.append((_logql(self.environment, earlier, container), end))
+        parts, found = Parts(self.server, warn), list[StoredLine]()
+        for query, end in queries:
+            try:
+                for time, pod, text in parts.backward(query, start, end, most):
+                    found.append(StoredLine(rfc3339(time), pod, text))
+            except SlipwayError as error:
+                if not found:
+                    raise
+                warn(f"some earlier lines are missing: {error.message}")
+        # The lines of one write can share a time, so nothing else may decide their order.
+        return sorted(found, key=attrgetter("time"), reverse=True)[:most][::-1]
 
     def has_word(self, word: str) -> bool:
         return self._finds(f'{{environment="{self.environment}"}} |= {json.dumps(word)}')
@@ -166,16 +179,6 @@ def _logql(environment: str, search: Search, container: str = "") -> str:
         ("pod!~", _any_of(sorted(set(search.without.values())))),
     ]
     return "{" + ",".join(test + json.dumps(value, ensure_ascii=False) for test, value in conditions if value) + "}"
-
-
-def _of_streams(answer: Any) -> list[StoredLine]:
-    found = []
-    for stream in answer["data"]["result"]:
-        for nanoseconds, text in stream["values"]:
-            seconds, rest = divmod(int(nanoseconds), 10**9)
-            time = f"{datetime.fromtimestamp(seconds, UTC):%Y-%m-%dT%H:%M:%S}.{rest:09}Z"
-            found.append(StoredLine(time, stream["stream"].get("pod", ""), text))
-    return found
 
 
 def _any_of(names: Sequence[str]) -> str:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import heapq
+import math
 import re
 import subprocess
 import threading
@@ -102,6 +103,7 @@ class Reader:
     """``show`` gets the lines, and ``progress`` the reasons why some are missing.
 
     ``whole`` is false after a read has failed. A log that its node has removed is no failure.
+    ``_last``: for each run, the last time that was shown, and its number of lines: those of a write can share it.
     """
 
     kubectl: Kubectl
@@ -110,7 +112,7 @@ class Reader:
     progress: Progress
     clock: Clock = field(default_factory=Clock)
     whole: bool = True
-    _last: dict[str, str] = field(default_factory=dict)
+    _last: dict[str, tuple[str, float]] = field(default_factory=dict)
     _removed: set[Source] = field(default_factory=set)
     _processes: list[subprocess.Popen[bytes]] = field(default_factory=list)
 
@@ -119,8 +121,9 @@ class Reader:
 
     def past(self, found: Collection[Source], gone: Gone | None) -> int:
         """Show the lines up to now, and return their number."""
-        query = {"tailLines": str(self.wanted.lines)} if self.wanted.lines is not None else {}
-        streams: list[Iterable[Line]] = [self._read(each, self._start(each, query)) for each in found]
+        tail = self.wanted.lines
+        query = {"tailLines": str(tail)} if tail is not None else {}
+        streams: list[Iterable[Line]] = [self._read(each, self._start(each, query), tail) for each in found]
         # Only the first line of its answer shows whether a node still has the run that the pod's status names.
         streams = [chain(list(islice(each, 1)), each) for each in streams]
         if gone:
@@ -139,7 +142,7 @@ class Reader:
         threads: dict[str, threading.Thread] = {}
         ended = {each.identity for each in known if not each.running}
         for each in known if self.wanted.lines == 0 else ():
-            self._last[each.identity] = sortable(str(stamp(began)))
+            self._last[each.identity] = sortable(str(stamp(began))), math.inf
         while True:
             for each in known:
                 if each.identity not in ended and not (each.identity in threads and threads[each.identity].is_alive()):
@@ -159,7 +162,7 @@ class Reader:
             process.kill()
 
     def _start(self, source: Source, query: dict[str, str]) -> subprocess.Popen[bytes]:
-        last = self._last.get(source.identity)
+        last, _ = self._last.get(source.identity, ("", 0))
         since = f"{last[:19]}Z" if last else stamp(self.wanted.since)
         query = (
             query | {"container": source.container, "timestamps": "true", "previous": str(source.previous).lower()} | ({"sinceTime": since} if since else {})
@@ -167,17 +170,21 @@ class Reader:
         self._processes.append(self.kubectl.start(self.kubectl.path("pods", f"{source.pod}/log", "", **query)))
         return self._processes[-1]
 
-    def _read(self, source: Source, process: subprocess.Popen[bytes]) -> Iterator[Line]:
-        shown = time = self._last.get(source.identity, "")
+    def _read(self, source: Source, process: subprocess.Popen[bytes], tail: int | None = None) -> Iterator[Line]:
+        """Yield the lines that no earlier read has shown. ``tail``: the answer has only so many of the last lines."""
+        shown = self._last.get(source.identity, ("", 0))
+        time, count = shown[0], 0
         try:
             for raw in answer(process):
                 if raw.startswith(_REMOVED):
                     self._removed.add(source)
                     continue
                 first, _, text = raw.partition(" ")
-                time, text = (found, text) if (found := sortable(first)) else (time, raw)
-                if not shown or time > shown:
-                    self._last[source.identity] = time
+                own, text = (found, text) if (found := sortable(first)) else (time, raw)
+                time, count = own, count + 1 if own == time else 1
+                if (time, count) > shown:
+                    # A tail of one time may lack its first lines, so their number is unknown.
+                    self._last[source.identity] = time, math.inf if count == tail else count
                     yield Line(time, source.name, text)
         except CommandFailed as error:
             self.whole = False

@@ -43,7 +43,7 @@ def read(
     }
     pods = (namespace, session.note.services, wanted.service, wanted.process, wanted.pod)
     search = logs.Search(*pods, wanted.since, most, without, restarted)
-    found = sorted(Line(sortable(each.time), each.pod, each.text) for each in store.lines(search))
+    found = sorted(Line(sortable(each.time), each.pod, each.text) for each in store.lines(search, say))
     if len(found) == store.most != wanted.lines:
         others = f"at {pages['url']}select/vmui/" if isinstance(store, logs.VictoriaLogs) else "in Loki"
         say(f"from the log store, only the last {store.most} lines are shown; search the others {others}")

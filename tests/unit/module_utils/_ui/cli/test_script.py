@@ -144,6 +144,22 @@ def test_following_repeats_no_line_and_finds_new_pods(project):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("options", "past", "wanted"), [((), "cb", "cbaz"), (("--lines", "2"), "ba", "baz")])
+def test_following_resumes_among_the_lines_of_one_write(project, options, past, wanted):
+    def log(texts):
+        return "\n".join(f"2026-12-01T10:00:0{int(text == 'z')}.1Z {text}" for text in texts)
+
+    project.answers |= {"ns/pods": {"items": [running("a")]}, "ns/pods/a/log": log(past)}
+    project.answers["ns/pods/a/log?follow"] = log("cbaz")
+    with project.start("logs", "--follow", *options) as process:
+        seen = ""
+        while not seen.endswith("z"):
+            seen += process.stdout.readline().split()[-1]
+        process.terminate()
+    assert seen == wanted
+
+
+@pytest.mark.slow
 def test_following_names_a_removed_log_once(project):
     project.answers |= {"ns/pods": {"items": [running("a")]}, "ns/pods/a/log": "", "ns/pods/a/log?follow": REMOVED}
     with project.start("logs", "--follow") as process:
@@ -278,6 +294,15 @@ def test_loki_gives_the_newest_lines_if_no_pod_is_left_and_its_limit_is_named(pr
     assert [line.split()[-1] for line in project.run("logs", "shop", "--lines", "2")[0].splitlines()] == ["4999", "5000"]
     out, err, _ = project.run("logs", "--lines", "9000")
     assert (len(out.splitlines()), "only the last 5000 lines" in err) == (5000, True)
+
+
+def test_a_traceback_of_six_weeks_ago_reaches_the_terminal_as_it_was_written(project, teams_loki):
+    stream = {"environment": "prod", "namespace": "ns", "app": "shop", "pod": "gone"}
+    moment = str(time.time_ns() - 40 * 86400 * 10**9)
+    values = [[moment, text] for text in "bca"]
+    teams_loki.push(json.dumps({"streams": [{"stream": stream, "values": values}]}).encode())
+    out, err, status = project.run("logs", "--since", "6w")
+    assert ([line.split()[-1] for line in out.splitlines()], err, status) == (["b", "c", "a"], "", 0)
 
 
 def test_a_refusal_of_loki_is_explained_without_the_password(project, teams_loki):
