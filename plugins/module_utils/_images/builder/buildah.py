@@ -86,7 +86,8 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
 def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, environment: Mapping[str, str], on_step: Callable[[str], None]) -> str:
     identity = folder / "image-id"
     translated, file = _translated(recipe, folder, context)
-    argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={'docker' if translated.shell else 'oci'}"]
+    kind = "docker" if translated.shell else "oci"
+    argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={kind}"]
     argv += ["--layers", "--force-rm", "--identity-label=false"]
     argv += [f"--timestamp={recipe.source.epoch}", f"--iidfile={identity}", f"--secret=id=pip,src={_pip_conf(folder, translated)}"]
     if translated.files:
@@ -109,10 +110,10 @@ def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, 
         return identity.read_text().strip()
 
     try:
-        if foundation := containerfile.foundation(translated.text, recipe.stage, arguments):
-            shorter = foundation.replaced_by(_kept_image(foundation, built, environment))
+        foundation = containerfile.foundation(translated.text, recipe.stage, arguments)
+        if foundation and (kept := _kept_image(foundation, kind, arguments, built, environment)):
             file = folder / "Containerfile"
-            file.write_text(shorter, errors="surrogateescape")
+            file.write_text(foundation.replaced_by(kept), errors="surrogateescape")
         return built(recipe.stage)
     except CommandFailed as error:
         last = list(shown.lines)
@@ -132,18 +133,34 @@ def _pip_conf(folder: Path, translated: Translated) -> Path:
     return settings
 
 
-def _kept_image(foundation: containerfile.Foundation, built: Callable[..., str], environment: Mapping[str, str]) -> str:
-    """Return the ID of the stage's image, and build it if its inputs are new. ``built`` builds a stage, with more options.
+def _kept_image(
+    foundation: containerfile.Foundation,
+    kind: str,
+    arguments: Mapping[str, str],
+    built: Callable[..., str],
+    environment: Mapping[str, str],
+) -> str:
+    """Return the ID of the stage's image, and build it if its inputs are new; "" if the stage may have other inputs.
+
+    ``kind``: the image's format. ``built`` builds a stage, with more options.
 
     buildah finds a cached ``COPY --from`` only by copying all files again, which takes seconds for a service's packages. Their stage's ID says the same.
     """
-    inputs = {"base": foundation.base, "text": ascii(foundation.text), **{f"stage {name}": built(name) for name in foundation.sources}}
-    name = f"{_KEPT}:{build_cache.key_of(inputs)}"
-    ask = [command.find("buildah", "buildah"), "inspect", "--type=image", "--format={{.FromImageID}}", name]
+    stages = {f"stage {name}": built(name) for name in foundation.sources}
+    name = f"{_KEPT}:{build_cache.key_of({**foundation.inputs(arguments), 'format': kind, **stages})}"
+    image = _inspected(name, "{{.FromImageID}}", environment) or built(foundation.name, f"--tag={name}")
+    # ONBUILD of the base runs in this stage, and can read anything. Ask last: only the build pulls the base.
+    triggers = _inspected(foundation.base, "{{len .Docker.Config.OnBuild}}", environment)
+    return image.removeprefix("sha256:") if triggers == "0" else ""
+
+
+def _inspected(image: str, template: str, environment: Mapping[str, str]) -> str:
+    """Return a fact about an image of the storage; "" if it is unknown."""
+    ask = [command.find("buildah", "buildah"), "inspect", "--type=image", f"--format={template}", image]
     try:
         return command.run(ask, deadline=_DEADLINE, env=environment).stdout.strip()
     except CommandFailed:
-        return built(foundation.name, f"--tag={name}").removeprefix("sha256:")
+        return ""
 
 
 def _registry_options(access: Access, folder: Path, given: Path) -> list[str]:

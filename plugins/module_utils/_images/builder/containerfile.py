@@ -12,6 +12,7 @@ import json
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from itertools import takewhile
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
@@ -56,9 +57,9 @@ class Translated:
 
 @dataclass(frozen=True)
 class Foundation:
-    """The stage on which an image is built, if its ``base``, its ``text`` and the stages in ``sources`` decide all of it.
+    """The stage on which an image is built, if its ``inputs`` and the stages in ``sources`` decide all of it.
 
-    ``before`` and ``after`` are the rest of the file.
+    Only the ``base`` can add more, with ONBUILD. ``before`` and ``after`` are the rest of the file.
     """
 
     name: str
@@ -67,6 +68,12 @@ class Foundation:
     sources: tuple[str, ...]
     before: str
     after: str
+
+    def inputs(self, arguments: Mapping[str, str]) -> dict[str, str]:
+        """Return the base, the text, and the values that it can use: some, such as HTTP_PROXY, need no ARG."""
+        head = takewhile(lambda each: each.word != "FROM", _instructions(self.before, ""))
+        used = {f"argument {name}": ascii(value) for name, value in arguments.items() if name in self.text}
+        return {"base": self.base, "text": ascii("".join(each.raw for each in head) + self.text), **used}
 
     def replaced_by(self, image: str) -> str:
         """Return the whole file, with a finished image in place of this stage."""

@@ -125,6 +125,16 @@ def test_a_stage_with_other_inputs_is_built_each_time(old: str, new: str) -> Non
     assert foundation(STAGED.replace(old, new), "", {"BASE": PINNED}) is None
 
 
+def test_the_inputs_of_a_stage_have_the_values_that_it_can_use() -> None:
+    def inputs(head: str = "", **arguments: str) -> dict[str, str]:
+        found = foundation(head + STAGED.replace("A=1", "A=$HTTP_PROXY$B"), "", {"BASE": PINNED})
+        assert found is not None
+        return found.inputs(arguments)
+
+    found = [inputs(), inputs(VERSION="1"), inputs(HTTP_PROXY="a"), inputs(HTTP_PROXY="b"), inputs("ARG B=1\n")]
+    assert [found.index(each) for each in found] == [0, 0, 2, 3, 4]
+
+
 @pytest.mark.parametrize("sample", ["hello", "herald", "notes", "tally"])
 def test_the_samples_copy_their_packages_once(sample: str) -> None:
     text = (CHECKOUT / "examples" / sample / "Containerfile").read_text()

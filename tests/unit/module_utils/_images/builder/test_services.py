@@ -178,10 +178,12 @@ def test_a_build_that_fails_shows_its_step_and_its_last_lines(fake: FakeRegistry
 
 
 # The ID of the stage packages is its lock file. The last stage fails, and shows the file that it was built from.
+# The base ccc has ONBUILD, and the base ddd can't be inspected.
 KEEPING = """#!/bin/sh
 cd "$(dirname "$0")"
 for word; do case $word in --iidfile=*) id=${word#*=} ;; --file=*) file=${word#*=} ;; --tag=*) tag=${word##*:} ;; esac; done
 case "$*" in
+  inspect*OnBuild*) case $word in *:ccc*) echo 1 ;; *:ddd*) exit 125 ;; *) echo 0 ;; esac ;;
   inspect*) cat "kept-${word##*:}" ;;
   *--target=packages*) cp "$word/lock" "$id" ;;
   *--target=runtime*) echo >> built; echo "image$(wc -l < built)" | tee "kept-$tag" > "$id" ;;
@@ -205,6 +207,7 @@ def test_a_kept_stage_is_built_again_only_with_other_inputs(fake: FakeRegistry, 
 
     images = [below(), below(source="b"), below(lock="b"), below(user="2"), below(base=OTHER_BASE), below()]
     assert images == ["image1", "image1", "image2", "image3", "image4", "image1"]
+    assert [below(base=BASE.replace("a" * 64, letter * 64)) for letter in "ccd"] == ["$BASE"] * 3
 
 
 def test_the_list_of_contents_follows_from_the_image() -> None:
