@@ -66,7 +66,7 @@ test: machine ## run the quick tests: lint, unit tests, and every role once on a
 	@python scripts/test.py $(ARGS)
 
 .PHONY: test-changed
-test-changed: machine ## run the suites of tests/suites.yml that reach your changes; to only see them: ARGS=--list
+test-changed: machine ## run the suites nearest to your changes, for about half an hour; all that reach them: ARGS=--all; only the plan: ARGS=--list
 	@python scripts/test.py --tier=changed $(ARGS)
 
 .PHONY: test-all

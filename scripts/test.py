@@ -4,7 +4,8 @@
 
 make test                            lint, the quick unit tests and the scenario default
 make test ARGS="unit postgres"       only the named steps and suites
-make test-changed                    the suites that the changed paths select
+make test-changed                    the suites nearest to the changed paths, for about half an hour
+make test-changed ARGS=--all         all suites that the changed paths select
 make test-all ARGS=--list            show the steps and suites with their costs, and run nothing
 make test ARGS=--write-costs         write the measured costs to the table, and run nothing
 """
@@ -38,6 +39,7 @@ def options() -> argparse.ArgumentParser:
     parser.add_argument("--tier", choices=("quick", "changed", "all"), default="quick", help="each has its make target (default: %(default)s)")
     parser.add_argument("--since", default="", metavar="COMMIT", help="select suites by the changes after this commit")
     parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, fill this time with steps and suites, as CI does")
+    parser.add_argument("--all", action="store_true", help=f"let test-changed exceed {schedule.BUDGET} processor s")
     parser.add_argument("--again", action="store_true", help="also run the suites that have passed with the same files")
     parser.add_argument("--list", action="store_true", help="show the plan and run nothing")
     parser.add_argument("--write-costs", action="store_true", help="write the cost of each suite's last pass to the table, and run nothing")
@@ -58,11 +60,32 @@ def choose(selection: Selection, given: argparse.Namespace) -> tuple[list[Suite]
         reason = f"it only runs after a change of the node image, and there is none in {found.basis}; to run it: make test ARGS="
         due = [suite for suite in (*table.quick, *table.suites) if suite not in spared]
         return due, [Outcome(suite, left_out=reason + suite.name) for suite in spared]
-    selected = selection.selected(found.paths)
+    selected = selection.selected(found.paths, nearest_first=given.tier == "changed")
     print(f"Selecting by {found.basis}: {len(found.paths)} files select {len(selected)} of {len(table.suites)} suites.")
     if quick and given.within is not None:
         return [*quick, *table.by_priority(selected, changes.turn(CHECKOUT))], []
     return quick + selected, []
+
+
+def within_budget(due: Sequence[Suite]) -> tuple[list[Suite], list[Outcome]]:
+    """Return the suites that `make test-changed` runs now, and the others with the way to run them."""
+    taken, limit = schedule.affordable(due, schedule.BUDGET), f"{schedule.BUDGET} processor s"
+
+    def reason(suite: Suite) -> str:
+        if suite.whole_cost > schedule.BUDGET:
+            return f"not run, since it alone costs more than {limit}; to run it: make test ARGS={suite.name}"
+        return f"not run, since nearer suites leave too little of {limit}; repeat the call, or add ARGS=--all"
+
+    return taken, [Outcome(suite, left_out=reason(suite)) for suite in due if suite not in taken]
+
+
+def show_plan(planned: Sequence[Suite]) -> None:
+    cold = schedule.costs(planned)
+    total, fresh = sum(cold.values()), sum(suite.fresh for suite in planned)
+    for suite in planned:
+        more = f", and {suite.fresh} more with empty caches" if suite.fresh else ""
+        print(f"{suite.name:20} about {cold[suite.name] - suite.fresh:5} processor s{more}")
+    print(f"The plan costs {total - fresh} processor s, and {total} with empty caches.")
 
 
 def start(suite: Suite, command: str, seconds: float) -> tuple[int | None, str]:
@@ -112,13 +135,15 @@ def main(given: argparse.Namespace) -> int:
     resumes = given.tier != "quick" and not given.names and not given.again
     due = [suite for suite in chosen if not (resumes and record.has_passed(suite))]
     left_out += [Outcome(suite, left_out="it has passed with the same files; --again runs it") for suite in chosen if suite not in due]
+    if given.tier == "changed" and not (given.names or given.all) and given.within is None:
+        due, others = within_budget(due)
+        left_out += others
     if given.within is None:
         due = [each for suite in due for each in suite.steps or [suite]]  # so that each step is measured
     seconds = math.inf if given.within is None else given.within
     planned = schedule.together(schedule.plan(due, seconds))
     left_out += [Outcome(suite, left_out=schedule.NOT_PLANNED) for suite in due if suite not in planned]
-    for suite in planned:
-        print(f"{suite.name:20} about {suite.cost + suite.cluster:5} processor s" + (f", and {suite.fresh} more with empty caches" if suite.fresh else ""))
+    show_plan(planned)
     if given.list:
         print(*map(line, left_out), sep="\n")
         return 0

@@ -17,7 +17,8 @@
 # CI runs a row with these keys after `make test`, whatever has changed:
 #   steps      the costs of tests that build on each other; cost is then that of the cleanup
 #   always     the last step that runs however little time is left
-# Suites run cheapest first, and by name if they cost the same. Those that share a cluster follow the first of them.
+# Suites run cheapest first, and by name if they cost the same; `make test-changed` runs the nearest first.
+# Those that share a cluster follow the first of them.
 
 cluster: 130 # in addition to a scenario's cost, to create and remove its cluster
 

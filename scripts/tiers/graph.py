@@ -39,7 +39,7 @@ def matching(paths: Collection[str], patterns: Iterable[str]) -> set[str]:
     return found
 
 
-def _above(path: str) -> Iterator[str]:
+def above(path: str) -> Iterator[str]:
     """Yield the folders above a path, the nearest first, and the checkout as the empty one."""
     while path:
         path = path.rpartition("/")[0]
@@ -54,7 +54,7 @@ class Graph:
         self.files = frozenset({*texts, *links})
         self._below: dict[str, list[str]] = defaultdict(list)
         for path in self.files:
-            for folder in _above(path):
+            for folder in above(path):
                 self._below[folder].append(path)
         self._unseen = [(matching(self.files, [pattern]), self.among(needed)) for pattern, needed in unseen.items()]
         self._names = {name for path in self.files for name in path.split("/")}
@@ -64,12 +64,20 @@ class Graph:
         """Return the files that the patterns name, but for those that only describe a folder."""
         return {path for path in matching(self.files, patterns) if not path.endswith("/README.md")}
 
+    def has_folder(self, folder: str) -> bool:
+        return folder in self._below
+
     def reach(self, start: Iterable[str]) -> set[str]:
         """Return these files and all that they need."""
-        found, last = set(start), set(start)
+        return set(self.distances(start))
+
+    def distances(self, start: Iterable[str]) -> dict[str, int]:
+        """Return for each file of ``reach`` the fewest references that lead to it."""
+        found: dict[str, int] = {}
+        last, distance = set(start), 0
         while last:
-            last = set().union(*map(self.needs, last)) - found
-            found |= last
+            found |= dict.fromkeys(last, distance)
+            last, distance = set().union(*map(self.needs, last)).difference(found), distance + 1
         return found
 
     def _needs(self, path: str) -> set[str]:
@@ -91,7 +99,7 @@ class Graph:
                 yield from (each for place in (f"roles/{scenario[1]}", *(f"molecule/{name}/vars.yml" for name in needed)) for each in self._at(place))
 
     def _of_python(self, path: str, code: str) -> Iterator[str]:
-        folders = list(_above(path))
+        folders = list(above(path))
         for name in mentions.imports(code):
             dots = len(name) - len(name.lstrip("."))
             for root in folders[dots - 1 : dots] if dots else (folders[0], *_IMPORT_ROOTS):
@@ -137,7 +145,7 @@ class Graph:
 
     def _paths(self, path: str, words: Iterable[str]) -> Iterator[str]:
         """Yield the files of each word, from the nearest folder that has them."""
-        folders = [each for folder in _above(path) for each in (folder, posixpath.join(folder, "templates")) if each in self._below]
+        folders = [each for folder in above(path) for each in (folder, posixpath.join(folder, "templates")) if each in self._below]
         if path.startswith(("roles/", "playbooks/")):  # they also run in other projects
             folders.remove("")
         for word in words:

@@ -15,6 +15,7 @@ from .suites import Suite
 BUSY_CORES = 1.5  # of two, while a suite runs; turns processor seconds into seconds on the clock
 CLEANUP_SECONDS = 300.0
 RESERVE = process.GRACE + CLEANUP_SECONDS  # to stop a suite and remove its cluster
+BUDGET = 2100  # processor seconds for `make test-changed`: about half an hour
 NOT_PLANNED = "the suites before it fill the time, by the costs in the table"
 NO_TIME = "it can't end in the time left"
 NO_BASIS = "the step before it has not passed"
@@ -74,7 +75,7 @@ class Record:
 
 def duration(suite: Suite, previous: Suite | None) -> float:
     """Estimate the seconds on the clock, with empty caches."""
-    return (suite.whole_cost - suite.cluster * suite.shares_cluster(previous)) / BUSY_CORES
+    return suite.cost_after(previous) / BUSY_CORES
 
 
 def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:
@@ -92,6 +93,24 @@ def plan(suites: Sequence[Suite], seconds: float) -> list[Suite]:
         seconds = left if fits else seconds
         planned.append(suite)
     return planned
+
+
+def affordable(suites: Sequence[Suite], budget: int) -> list[Suite]:
+    """Return the suites that the budget pays for, in their order. A suite that costs too much is passed over.
+
+    A row with steps is taken whole or not at all, since only its last step records a pass.
+    """
+    taken: list[Suite] = []
+    for suite in suites:
+        if sum(costs([*taken, suite]).values()) <= budget:
+            taken.append(suite)
+    return taken
+
+
+def costs(suites: Sequence[Suite]) -> dict[str, int]:
+    """Return the cost of each suite with empty caches. The first suite on a shared cluster pays for it."""
+    ordered = together(suites)
+    return {suite.name: suite.cost_after(previous) for previous, suite in zip([None, *ordered], ordered, strict=False)}
 
 
 def together(suites: Sequence[Suite]) -> list[Suite]:

@@ -53,6 +53,10 @@ class Suite:
     def row(self) -> str:
         return self.of or self.name
 
+    def cost_after(self, previous: Suite | None) -> int:
+        """Return the cost with empty caches. The cluster of the previous suite costs nothing."""
+        return self.whole_cost - self.cluster * self.shares_cluster(previous)
+
     def shares_cluster(self, other: Suite | None) -> bool:
         if other is None or self.alone or other.alone:
             return False

@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 import random
 import re
+import runpy
 import subprocess
 import sys
 import time
@@ -329,6 +330,39 @@ def test_ci_has_time_for_each_suite_of_the_table_although_a_change_selects_all()
         planned = schedule.together(schedule.plan([*table.quick, *table.by_priority(table.suites, turn)], seconds))
         ran |= {each.suite.row for each in Machine(as_estimated).outcomes(planned, seconds) if each.passed and each.suite.last}
     assert [suite.name for suite in table.suites if suite.name not in ran and not suite.only] == [], "split these rows"
+
+
+def test_a_budget_pays_for_each_cluster_once_and_for_every_suite_that_still_fits():
+    def cost(rows):
+        return sum(row.cost + row.fresh for row in rows) + 130 * len({tuple(row.env) for row in rows if row.cluster})
+
+    for chance in map(random.Random, SEEDS):
+        rows = list(suites.parse(document(chance)).suites)
+        chance.shuffle(rows)
+        taken = schedule.affordable(rows, 2100)
+        assert sum(schedule.costs(taken).values()) == cost(taken) <= 2100
+        for number, row in enumerate(rows):
+            assert (row in taken) == (cost([*(each for each in rows[:number] if each in taken), row]) <= 2100)
+
+
+def test_repeated_calls_of_test_changed_go_on_and_name_what_they_do_not_run(tmp_path, monkeypatch, capsys):
+    script = runpy.run_path(str(suites.CHECKOUT / "scripts/test.py"))
+    costs = {"a": 900, "b": 1000, "c": 1100, "long": 2200}
+    rows = {name: {"command": "run", "reads": ["core"], "cost": cost} for name, cost in costs.items()}
+    monkeypatch.setattr(suites, "load", lambda: suites.parse({"quick": {}, "suites": rows}))
+    monkeypatch.setattr(changes, "contents", lambda _: ({"core/a.py": ""}, {}))
+    monkeypatch.setattr(changes, "changed", lambda *_: changes.Changes(["core/a.py"], "a change"))
+    monkeypatch.setattr(process, "run", lambda *_: (0, ""))
+    monkeypatch.setitem(script["main"].__globals__, "STATE", tmp_path)
+    monkeypatch.setitem(script["main"].__globals__, "CHECKOUT", tmp_path)
+
+    def call(*words):
+        assert script["main"](script["options"]().parse_args(["--tier=changed", *words])) == 0
+        said = capsys.readouterr().out
+        return re.findall(r"^(\w+) +about", said, re.MULTILINE), re.findall(r"(\w+) +left out: not run", said)
+
+    assert call("--list", "--all") == (list(costs), [])
+    assert [call() for _ in range(3)] == [(["a", "b"], ["c", "long"]), (["c"], ["long"]), ([], ["long"])]
 
 
 def test_each_kind_of_cluster_is_created_once():

@@ -7,7 +7,7 @@ from __future__ import annotations
 import random
 
 import pytest
-from tiers import changes, gaps, suites
+from tiers import changes, gaps, schedule, suites
 from tiers.selection import Selection
 
 CORE = "plugins/module_utils"
@@ -117,8 +117,28 @@ def test_lint_names_what_only_a_linter_reads(path, said):
     assert list(gaps.gaps(selection(PROJECT, rows, {"gone.py": []}))) == ["gone.py matches no file: correct or remove it"]
 
 
-def test_changes_in_this_checkout():
-    found = Selection(suites.load(), *changes.contents(suites.CHECKOUT))
+@pytest.fixture(scope="module")
+def found():
+    return Selection(suites.load(), *changes.contents(suites.CHECKOUT))
+
+
+@pytest.mark.parametrize(
+    ("changed", "first"),
+    [
+        ([f"{CORE}/_delivery/gates/soak.py"], ["unit-promotion"]),
+        ([f"{CORE}/_operations/backup/restore/save.py"], ["unit-backup", "backup"]),
+        (["roles/ingress/defaults/main.yml"], ["ingress", "ingress_aws"]),
+        (["roles/redis/tasks/main.yml", f"{CORE}/_delivery/gates/soak.py"], ["redis", "unit-promotion"]),
+        (["playbooks/promote.yml"], ["unit-promotion"]),
+    ],
+)
+def test_the_own_tests_of_a_change_come_first(found, changed, first):
+    nearest = found.selected(changed, nearest_first=True)
+    assert [suite.name for suite in schedule.affordable(nearest, schedule.BUDGET)][: len(first)] == first
+    assert names(nearest) == names(found.selected(changed))
+
+
+def test_changes_in_this_checkout(found):
     of_the_node_image = {"conformance", "kind-build"}
     for module, expected in {
         "_clients/k8s/client": {"backups", "unit-backup"},
