@@ -23,7 +23,8 @@
     slipway_reads: "{{ list | default(false) | bool }}"
     __unsets: "{{ unset | default(false) | bool }}"
     __slipway_deliverable: "{{ (__imported if dotenv is defined else __found).deliverable }}"
-    __delivers: "{{ secrets_result is defined and not __set.waits and not ansible_check_mode }}"
+    __reaches_pods: "{{ secrets_result is defined and not __set.waits }}"
+    __delivers: "{{ __reaches_pods and not ansible_check_mode }}"
   pre_tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml
@@ -65,7 +66,9 @@
 
     - name: Show the secrets
       ansible.builtin.debug:
-        msg: "{{ __found.lines or 'no own secret of that name has a value, so nothing was changed' }}"
+        msg: "{{ __found.lines or 'no own secret of that name has a value, so nothing ' ~ __changed }}"
+      vars:
+        __changed: "{{ 'would change' if ansible_check_mode else 'was changed' }}"
       when: slipway_reads or (__unsets and not __found.chosen)
 
     - name: Stop if there is nothing to change
@@ -113,16 +116,35 @@
             timeout: "{{ release_timeout | default(omit) }}"
           register: __restart
 
+    - name: Find the pods that a new value would replace
+      slipway.platform.own_secret_restart:
+        kubeconfig: "{{ slipway.kubeconfig }}"
+        namespace: "{{ slipway_namespace }}"
+        name: "{{ __renewed[0] }}"
+        others: "{{ __renewed[1:] }}"
+      vars:
+        __renewed: "{{ __set.secrets | selectattr('changed') | map(attribute='name') }}"
+      register: __users
+      when: ansible_check_mode and __set.changed and not __unsets and __reaches_pods
+
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml
 
     - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ __titles | zip(__states) | map('join', ' ') | join(', ') }}{{ '' if ansible_check_mode or __unsets else '; ' ~ __pods }}"
+        msg: "{{ __titles | zip(__states) | map('join', ' ') | join(', ') }}{{ '' if __unsets else '; ' ~ __then }}"
       vars:
         __titles: "{{ [__found.chosen.title] if __found.chosen else __set.secrets | map(attribute='title') }}"
-        __states: "{{ __set.secrets | map(attribute='changed') | map('ternary', __new, 'has no value already' if __unsets else 'has this value already') }}"
+        __states: "{{ __set.secrets | map(attribute='changed') | map('ternary', __new, __same) }}"
+        __same: "has {{ 'no' if __unsets else 'this' }} value already{{ ' and would stay so' * ansible_check_mode }}"
+        __until: "{{ slipway.secret_store.waiting_dir }} until a run on this machine creates the cluster"
+        __then: "{{ __would if ansible_check_mode else __pods }}"
+        __would: >-
+          {{ 'nothing would change' if not __set.changed
+          else 'it would wait in ' ~ __until if __set.waits
+          else 'the pods of ' ~ __users.users | join(', ') ~ ' would restart with it' if __users.users | default([])
+          else 'the next release would use it' }}
         __new: "{{ (['is removed', 'would be removed'] if __unsets else ['is set', 'would get a new value'])[ansible_check_mode | int] }}"
         __pods: >-
-          {{ 'it waits in ' ~ slipway.secret_store.waiting_dir ~ ' until a run on this machine creates the cluster' if __set.waits
+          {{ 'it waits in ' ~ __until if __set.waits
           else 'the pods of ' ~ __restart.users | join(', ') ~ ' run with it' if __restart.users | default([]) else 'the next release uses it' }}

@@ -65,7 +65,9 @@ secrets:
   type: list
   elements: dict
 warnings:
-  description: Warnings if other users may read O(file), or if it has other variables. Ansible shows them too.
+  description: >-
+    Warnings if other users may read O(file), if it has other variables, or if a line may give another value than was
+    meant. Ansible shows them too.
   returned: success
   type: list
   elements: str

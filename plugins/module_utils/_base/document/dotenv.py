@@ -24,11 +24,12 @@ _DEEPEST = 20
 
 @dataclass
 class Read:
-    """``files``: the variables that count, by file."""
+    """``files``: the variables that count, by file. ``doubts``: secrets that may get another value than was meant."""
 
     files: dict[str, dict[str, str]] = field(default_factory=dict)
     problems: list[Problem] = field(default_factory=list)
     warnings: list[Problem] = field(default_factory=list)
+    doubts: list[Problem] = field(default_factory=list)
 
     @property
     def variables(self) -> dict[str, str]:
@@ -43,14 +44,38 @@ def secrets(text: str, file: str, is_secret: Callable[[str], bool]) -> Read:
     """Read a file whose values go to the secret store. Only the lines of secrets must be right; the others have a value if they can."""
     found, known = Read(), dict[str, str]()
     found.files[file] = {}
+    places, doubts = dict[str, int](), dict[str, list[Problem]]()
     for line, name, quote, written in lines(text, file, found):
+        if is_secret(name):
+            doubts[name] = [Problem(file, line, 1, name, *each) for each in _doubts(quote, written)]
+            if name in places:
+                twice = f"is also set in line {places[name]}, and this later value counts"
+                found.doubts.append(Problem(file, line, 1, name, twice, "keep one of the lines"))
+            places[name] = line
         try:
             known[name] = expanded(quote, written, known, ())
         except Mistake as mistake:
             known.pop(name, None)
             found.problems += [Problem(file, line, 1, name, *mistake.args)] if is_secret(name) else []
         found.files[file][name] = known.get(name, "")
+    found.doubts = sorted([*found.doubts, *(each for own in doubts.values() for each in own)])
     return found
+
+
+def _doubts(quote: str, text: str) -> Iterator[tuple[str, str]]:
+    """Yield a message and a hint for each rule that may surprise, since nobody sees a stored secret."""
+    tokens = [] if quote == "'" else list(_TOKEN.finditer(text))
+    literal = "to keep the text as it is written, put the value into single quotes"
+    if any(each[0] == "$$" for each in tokens):
+        yield "two dollar signs in a row become one", literal
+    if any(each["short"] or each["name"] for each in tokens):
+        yield "a dollar sign and the name after it are replaced as a variable", literal
+    # People write the other escapes on purpose: for line ends, as in a key, and for the characters of the syntax.
+    if quote and any(re.fullmatch(r"\\[abftv]", each[0]) for each in tokens):
+        yield "a backslash and the letter after it become a control character", literal
+    if not quote and re.search(r"(?<!\S)#", text):
+        advice = "write a space between the value and its comment, or put the value into single quotes"
+        yield "text that looks like a comment becomes part of the value", advice
 
 
 def written(variables: Mapping[str, str]) -> bytes:
@@ -61,6 +86,8 @@ def written(variables: Mapping[str, str]) -> bytes:
 
 def lines(text: str, file: str, found: Read) -> Iterator[tuple[int, str, str, str]]:
     """Yield line, name, kind of quotes and value as written. Stop at the first mistake, after which a value could be taken for a name."""
+    given = text.replace("\r\n", "\n")
+    text = given.replace("\r", "\n")
     position, line, counted = 0, 1, 0
     while (skipped := _NOTHING.match(text, position)) and (position := skipped.end()) < len(text):
         line, counted = line + text.count("\n", counted, position), position
@@ -73,9 +100,12 @@ def lines(text: str, file: str, found: Read) -> Iterator[tuple[int, str, str, st
         position = value.end() if value["quote"] else f"{text}\n".index("\n", start.end())
         if start["bare"] is not None:
             found.warnings.append(Problem(file, line, 1, "", "has no effect: compose would take this variable from your shell", "write NAME=value"))
+        elif value["quote"]:
+            # Between quotes, CR is a character of the value, unless it is what ends lines here.
+            source = given if "\n" in (given[position : position + 1] or given) else text
+            yield line, start["name"], value["quote"], source[value.start("quoted") : value.end("quoted")]
         else:
-            rest = text[start.end() : position].lstrip(" \t")
-            yield line, start["name"], value["quote"] or "", value["quoted"] if value["quote"] else rest.partition(" #")[0].rstrip()
+            yield line, start["name"], "", text[start.end() : position].lstrip(" \t").partition(" #")[0].rstrip()
 
 
 def expanded(quote: str, text: str, known: Mapping[str, str], replaced: Collection[str]) -> str:

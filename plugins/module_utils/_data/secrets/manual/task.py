@@ -130,7 +130,8 @@ def own_secret(params: dict[str, Any], check_mode: bool, progress: Progress) -> 
         if not waits:  # the next run would bring back that earlier value
             waiting.remove(item["name"], check_mode)
     if not _files.is_stream(file) and file.is_file() and file.stat().st_mode & 0o044:
-        warnings.append(f"other users of this machine may be able to read {file}" + ("" if name is None else "; it is not needed any more"))
+        advice = "" if name is None or check_mode else "; it is not needed any more"
+        warnings.append(f"other users of this machine may be able to read {file}{advice}")
     after = "".join(f"{each['name']}: a new value\n" for each in done if each["changed"])
     return Set(bool(after), waits, warnings, {"before": "", "after": after}, done)
 
@@ -140,7 +141,8 @@ def _imported(params: dict[str, Any], file: Path) -> tuple[list[tuple[Item, str]
     named, service = params["secrets"], params["service"]
     found: dict[str, tuple[Item, str]] = {}
     others = []
-    for alias, text in value.dotenv(file, lambda alias: bool(items.matching(named, service, alias))).items():
+    variables, warnings = value.dotenv(file, lambda alias: bool(items.matching(named, service, alias)))
+    for alias, text in variables.items():
         if not items.matching(named, service, alias):
             others.append(alias)
             continue
@@ -152,7 +154,7 @@ def _imported(params: dict[str, Any], file: Path) -> tuple[list[tuple[Item, str]
         known = ", ".join(sorted({items.words(item)[1] for item in named if item.get("own") and service in ("", items.words(item)[0])})) or "none"
         raise InvalidInput(f"the file sets no own secret; first list its names in score.yaml, as `secrets` under metadata.slipway. There are: {known}")
     skipped = f"not imported, because {printable(service) or 'score.yaml'} does not list them under `secrets`: {', '.join(others)}"
-    return list(found.values()), [skipped] if others else []
+    return list(found.values()), warnings + ([skipped] if others else [])
 
 
 def own_secret_restart(params: dict[str, Any], check_mode: bool, progress: Progress) -> Restarted:

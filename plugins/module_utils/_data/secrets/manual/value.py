@@ -29,14 +29,14 @@ def read(path: Path) -> str:
     return checked(text if "\n" in line else line)
 
 
-def dotenv(path: Path, is_secret: Callable[[str], bool]) -> dict[str, str]:
-    """Return all variables of a file in the syntax of compose's ``env_file``. Their values are not ``checked`` yet."""
+def dotenv(path: Path, is_secret: Callable[[str], bool]) -> tuple[dict[str, str], list[str]]:
+    """Return all variables of a file like compose's ``env_file``, and warnings. The values are not ``checked`` yet."""
     file = "standard input" if files.is_stream(path) else str(path)
     data = _bytes(path, SCORE.size, "the file can't be read ({}); name one with lines such as NAME=value")
     if len(data) > SCORE.size:
         raise InvalidInput(f"{file} has more than {SCORE.size} bytes: import it in parts")
     try:
-        text = data.decode("utf-8-sig").replace("\r\n", "\n")
+        text = data.decode("utf-8-sig")
     except UnicodeDecodeError:
         raise InvalidInput(f"{file} is not UTF-8 text: save it with that encoding") from None
     found = secrets(text, file, is_secret)
@@ -44,7 +44,7 @@ def dotenv(path: Path, is_secret: Callable[[str], bool]) -> dict[str, str]:
     bare = [replace(each, message="this line sets no variable", hint='write NAME=value, or NAME="value" for several lines') for each in found.warnings]
     if found.problems or bare:
         raise refuse([*bare[:1], *found.problems])
-    return found.variables
+    return found.variables, [str(each) for each in found.doubts]
 
 
 def checked(text: str) -> str:

@@ -200,6 +200,44 @@ def test_an_import_stores_each_value_as_it_was_written(tmp_path: Path) -> None:
     assert [imports(where, "export JWT_SECRET=a\r\n").changed for _ in range(2)] == [True, False]
 
 
+def test_each_kind_of_line_end_gives_the_same_values_and_line_numbers() -> None:
+    rows = ["# first", "A=1 # one", "", "export B='x\ny'", 'C="z" # three', "A=$$"]
+    for chance in map(random.Random, range(30)):
+        ends = [chance.choice(["\n", "\r\n", "\r"]) for _ in rows]
+        ends[2] = ends[1]  # CR and then LF would be one line end
+        text = "".join(f"{row}\n".replace("\n", end) for row, end in zip(rows, ends, strict=True))
+        found = dotenv.secrets(chance.choice([text, text.rstrip()]), "f", lambda _: True)
+        assert (found.variables, [each.line for each in found.doubts]) == ({"A": "$", "B": "x\ny", "C": "z"}, [7, 7])
+    assert dotenv.secrets("A='x\ry'\n", "f", lambda _: True).variables == {"A": "x\ry"}
+
+
+@pytest.mark.parametrize(
+    ("written", "said"),
+    [
+        ("planted$$planted", "two dollar signs.*single quotes"),
+        ('"planted$$"', "two dollar signs"),
+        ("x$planted", "replaced as a variable"),
+        ("${planted2:-planted}", "replaced as a variable"),
+        ('"C:\\tplanted"', "control character"),
+        ("planted\t# planted", "like a comment.*write a space"),
+        ("\t#planted", "like a comment"),
+        ("'planted$$ $planted\\t\t# x'", ""),
+        ('"planted\\n\\\\t\\$x"\t# comment', ""),
+        ("planted#\\t$ # costs $$", ""),
+    ],
+)
+def test_an_import_warns_of_a_value_that_may_not_be_meant(tmp_path: Path, written: str, said: str) -> None:
+    *warnings, _ = imports(place(tmp_path), f"planted=$$\t# no secret\nJWT_SECRET={written}\n").warnings
+    assert [bool(re.search(f":2:1: JWT_SECRET: .*{said}", each)) for each in warnings] == [True] * bool(said)
+    assert "planted" not in "".join(warnings).replace(str(tmp_path), "")
+
+
+def test_an_import_names_both_lines_of_a_name_that_is_set_twice(tmp_path: Path) -> None:
+    (warning,) = imports(place(tmp_path), "JWT_SECRET=a$$\r\rJWT_SECRET=b\r").warnings
+    assert ":3:1: JWT_SECRET: is also set in line 1" in warning
+    assert (tmp_path / "waiting" / NAME).read_text() == "b\n"
+
+
 @pytest.mark.parametrize(
     ("text", "said"),
     [

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from support import aws, kube_api
 from support.playbooks import HERE, ansible_playbook
@@ -56,14 +57,17 @@ def test_the_role_moves_a_waiting_value_into_the_store(given: dict[str, Any], tm
 
 
 def test_import_list_and_unset_before_the_first_run(given: dict[str, Any], tmp_path: Path) -> None:
-    def run(**variables: str) -> str:
+    def run(*options: str, **variables: str) -> str:
         rest = {name: each for name, each in given.items() if name not in ("secret", "file")}
-        done = ansible_playbook("-i", "local", "playbooks/secret.yml", "--diff", extra=rest | variables)
+        done = ansible_playbook("-i", "local", "playbooks/secret.yml", "--diff", *options, extra=rest | variables)
         assert (done.returncode, "planted" in done.stdout) == (0, False), done.stdout
         return " ".join(done.stdout.split())
 
     (tmp_path / ".env").write_text(f"PORT=1\nJWT_SECRET='{PLANTED}'\n")
+    assert "JWT_SECRET of shop would get a new value; it would wait in" in run("--check", dotenv=str(tmp_path / ".env"))
     assert "JWT_SECRET of shop is set; it waits in" in run(dotenv=str(tmp_path / ".env"))
+    assert "would stay so; nothing would change" in run("--check", dotenv=str(tmp_path / ".env"))
+    assert "JWT_SECRET of shop would be removed" in run("--check", secret="JWT_SECRET", unset="true")
     assert (tmp_path / "state/secrets" / NAME).read_text() == f"{PLANTED}\n"
     assert "JWT_SECRET of shop is removed" in run(secret="JWT_SECRET", unset="true")
     assert "shop JWT_SECRET NO VALUE" in run(list="true")
@@ -79,5 +83,15 @@ def test_an_import_reaches_the_services_namespace_and_unset_takes_one_back(tmp_p
         prod.created()
         said = prod.run("secret", "-vvv", ends=0, dotenv=str(tmp_path / ".env"), confirm=prod.name)
         assert ("planted" in said, copies()) == (False, ["shop-api-key", "shop-mail"])
+        (tmp_path / ".env").write_text("MAIL=planted$$\n")
+        template = {"metadata": {"annotations": {SECRET_VERSIONS: "shop-mail=1"}}}
+        metadata = {"name": "shop", "labels": {"app.kubernetes.io/managed-by": "slipway"}}
+        user = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": {"template": template}}
+        prod.kube.put("/apis/apps/v1/namespaces/shop/deployments/shop", kube_api.whole(user))
+        with prod.untouched():
+            said = " ".join(prod.run("secret", "--check", ends=0, dotenv=str(tmp_path / ".env")).split())
+        del prod.kube.objects["/apis/apps/v1/namespaces/shop/deployments/shop"]
+        assert "would get a new value; the pods of shop would restart with it" in said
+        assert ("planted" in said, ".env:1:1: MAIL: two dollar signs" in said) == (False, True)
         prod.run("secret", ends=0, secret="MAIL", unset=True, confirm=prod.name)
         assert copies() == ["shop-api-key"]
