@@ -25,10 +25,10 @@ class ActionModule(CoreAction):
         self._variables = task_vars or {}
         return super().run(tmp, task_vars)
 
-    def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Noted:  # noqa: ARG002
+    def work(self, params: dict[str, Any], check_mode: bool, progress: Progress) -> task.Noted:
         folders = _SETTINGS.DEFAULT_VARS_PLUGIN_PATH
         plugins = (*_SETTINGS.INVENTORY_ENABLED, *_SETTINGS.VARIABLE_PLUGINS_ENABLED, _SETTINGS.CACHE_PLUGIN)
         usual = all(name.removeprefix("ansible.builtin.") in _OF_FILES for name in plugins)
         expands = "$" in str(self._task.args)  # in a path, Ansible replaces it by an environment variable
         known = usual and not expands and not any(Path(each).is_dir() for each in folders)
-        return task.door(params, check_mode, self._variables, folders if known else None)
+        return task.door(params, check_mode, progress, self._variables, folders if known else None)

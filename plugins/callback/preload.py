@@ -13,9 +13,9 @@ author: Slipway maintainers (@slipway)
 description:
   - Ansible starts a new process for each task, which loads all filters, tests and lookups again. This plugin loads them in the process that starts the others,
     which then have them from the beginning. It does the same with boto3 after the first task on AWS.
-  - It keeps the bytecode of the collection in C(__pycache__), and its compiled templates in C(~/.cache/slipway/templates).
-    Your own templates are not kept, nor is the value of any template. With a release of ansible-core that Slipway does not know yet,
-    templates are compiled as usual.
+  - It keeps the bytecode of the collection in C(__pycache__), and its compiled templates in
+    C(~/.cache/slipway/templates). Your own templates are not kept, nor is the value of any template.
+    With a release of ansible-core that Slipway does not know yet, templates are compiled as usual.
   - It also lets Python look for unused objects less often.
 requirements:
   - Enabled in C(ansible.cfg) with C(callbacks_enabled = slipway.platform.preload).

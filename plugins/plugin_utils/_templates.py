@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compile each template of the collection once. Ansible compiles it at each use. Only code is kept, by its source, and never a value."""
+"""Compile each template of the collection once, and not at each use. Only code is kept, and never a value."""
 
 from __future__ import annotations
 

@@ -96,11 +96,11 @@ def test_a_users_template_follows_a_filter_that_comes_later(tmp_path: Path) -> N
     show = {"debug": {"msg": "the bucket is {{ bucket }}"}}
     bucket = "{% if 'own' is filter %}{{ 'logs' | own }}{% else %}none{% endif %}"
     tasks = [show, {"include_role": {"name": "naming"}}]
-    own = "jinja2.pass_context(lambda context, name: context['inventory_hostname'] + name)"
+    own = "dict(own=jinja2.pass_context(lambda context, name: context['inventory_hostname'] + name))"
     for name, text in {
         "play.yml": json.dumps([{"hosts": "all", "gather_facts": False, "vars": {"bucket": bucket}, "tasks": tasks}]),
         "roles/naming/tasks/main.yml": json.dumps([show]),
-        "roles/naming/filter_plugins/own.py": f"import jinja2\nclass FilterModule:\n filters = lambda _: dict(own={own})",
+        "roles/naming/filter_plugins/own.py": f"import jinja2\nclass FilterModule:\n filters = lambda _: {own}",
     }.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)

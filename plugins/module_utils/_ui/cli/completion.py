@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.verbs impor
 FILES = ":files"
 """The answer that leaves the word to the shell's completion of paths."""
 
-# The shell gives the command as typed. An assignment expands its quotes, `~` and variables; Tab must run no command in it.
+# The shell gives the command as typed. An assignment expands its quotes, `~` and variables. Tab must run nothing in it.
 _EXPAND = r"""case $door in *'$('*|*'`'*|*[\<\>=]'('*) return;; esac
   eval "door=$door" 2>/dev/null || return"""
 _NAMES = r"slipway slipway\" slipway\'"  # a path in quotes ends with one

@@ -96,9 +96,8 @@ def _dump(place: EnvironmentSession, line: Line) -> int:
 
 def _load(place: EnvironmentSession, line: Line) -> int:
     service, file = line.service and place.service(line.service), _file(line, 0)
-    return _play(
-        place, "load", line.options | {"service": service, "file": file, "confirm": place.ask(f"replace the data of {service or 'the service'} with a dump")}
-    )
+    confirm = place.ask(f"replace the data of {service or 'the service'} with a dump")
+    return _play(place, "load", line.options | {"service": service, "file": file, "confirm": confirm})
 
 
 def _restore(place: EnvironmentSession, line: Line) -> int:
@@ -134,7 +133,8 @@ def _secret(place: EnvironmentSession, line: Line) -> int:
     file = _file(line, 0) if action == "import" else ""
     variables["confirm"] = "" if variables["check"] else place.ask(f"{action} the secret {name}" if name else "import secrets")
     if action == "set":
-        return _play(place, "secret", variables | {"file": _prompt(name) if os.isatty(0) and "file" not in line.options else _file(line, 0)})
+        file = _prompt(name) if os.isatty(0) and "file" not in line.options else _file(line, 0)
+        return _play(place, "secret", variables | {"file": file})
     return _play(place, "secret", variables | ({"dotenv": file} if file else {"unset": "true"}))
 
 
@@ -241,14 +241,16 @@ def _run(place: EnvironmentSession, line: Line) -> int:
     if os.isatty(2):
         say(f"starting a pod with {plan.container['image']}")
     with one_off.started(place.kubectl, plan, seconds, say) as container:
-        return programs.status_of(place.kubectl.argv("exec", *_streams(), *container, "--", *pod.command(line.rest or pod.SHELL)))
+        command = pod.command(line.rest or pod.SHELL)
+        return programs.status_of(place.kubectl.argv("exec", *_streams(), *container, "--", *command))
 
 
 def _restart(place: EnvironmentSession, line: Line) -> int:
     found = place.kubectl.workloads(place.service(line.service), ["deployments"])
     chosen = [found[one_of("process", line.options["process"], found)]] if "process" in line.options else found.values()
     names = [f"deployment/{each['metadata']['name']}" for each in chosen]
-    return programs.status_of(place.kubectl.argv("rollout", "restart", *names)) or programs.status_of(place.kubectl.argv("rollout", "status", *names))
+    failed = programs.status_of(place.kubectl.argv("rollout", "restart", *names))
+    return failed or programs.status_of(place.kubectl.argv("rollout", "status", *names))
 
 
 def _psql(place: EnvironmentSession, line: Line) -> int:

@@ -39,7 +39,13 @@ class Ran:
     changed: ClassVar[bool] = True
 
 
-def door(params: dict[str, Any], check_mode: bool, variables: Mapping[str, Any], plugins: Sequence[str] | None) -> Noted:
+def door(
+    params: dict[str, Any],
+    check_mode: bool,
+    progress: Progress,
+    variables: Mapping[str, Any],
+    plugins: Sequence[str] | None,
+) -> Noted:
     """``variables``: those of the task, not yet evaluated. ``plugins``: the folders in which a plugin could set more.
 
     It is None if Ansible has other sources of variables than files.

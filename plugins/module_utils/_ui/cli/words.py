@@ -42,7 +42,7 @@ _EXAMPLES = ("deploy", "status", "logs", "run", "psql", "secret", "verify", "res
 
 @dataclass(frozen=True)
 class Line:
-    """A command line. With ``help``, nothing else is to be done. A switch has the value "true". ``notes``: for the user."""
+    """A command line. With ``help``, nothing else is to be done. A switch has the value "true"."""
 
     environment: str = ""
     verb: str = ""
@@ -50,7 +50,7 @@ class Line:
     options: dict[str, str] = field(default_factory=dict)
     rest: list[str] = field(default_factory=list)
     help: str = ""
-    notes: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)  # for the user
 
     @property
     def service(self) -> str:

@@ -95,7 +95,8 @@ def test_a_value_is_constant_unless_something_that_it_uses_varies():
         assert not are_constant(["v0", "absent"], variables), variables
 
 
-ENCRYPTED = VaultLib().encrypt(b"slipway_namespace: \"{{ lookup('env', 'WANTED') }}\"", VaultSecret(b"password")).decode()
+LOOKUP = b"slipway_namespace: \"{{ lookup('env', 'WANTED') }}\""
+ENCRYPTED = VaultLib().encrypt(LOOKUP, VaultSecret(b"password")).decode()
 OWN_PLUGIN = """
 import os
 from ansible.plugins.vars import BaseVarsPlugin
@@ -123,5 +124,6 @@ def test_ansible_is_asked_again_unless_files_alone_gave_the_answer(tmp_path, mon
     asked, homes = [], []
     for wanted in ("blue", "green"):
         monkeypatch.setenv("WANTED", wanted)
-        homes.append(EnvironmentSession(tmp_path, f"{sys.prefix}/bin/ansible-playbook", PROD, None, asked.append).note.home)
+        session = EnvironmentSession(tmp_path, f"{sys.prefix}/bin/ansible-playbook", PROD, None, asked.append)
+        homes.append(session.note.home)
     assert (len(asked), "green" in str(homes[1])) == ((1, False) if way == "plain" else (2, True))

@@ -92,7 +92,8 @@ def test_the_tab_key(project, shell):
                 seen += os.read(keyboard, 9999)
             assert "./slipway|prod|promote|v1|--service=shop|--plan|the plan.json|" in typed("./slipway p\tprom\tv1 --service=s\t--pla\tth\t")
             (project / "my shop (old)").symlink_to(".")
-            for door in (r"my\ shop\ \(old\)/slipway", '"my shop (old)/slipway"', "'my shop (old)'/slipway", "$HOME/slipway", '"${HOME}"/slipway', "~/slipway"):
+            quoted = (r"my\ shop\ \(old\)/slipway", '"my shop (old)/slipway"', "'my shop (old)'/slipway")
+            for door in (*quoted, "$HOME/slipway", '"${HOME}"/slipway', "~/slipway"):
                 assert "slipway|prod|promote|" in typed(f"{door} prod prom\t"), door
             typed("$(>ran)/slipway prod prom\t\x15x y")
             assert not (project / "ran").exists()

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The file slipway starts wherever ansible-playbook does, and ends as a shell expects."""
 
-import json
 import os
 import random
 import runpy
@@ -10,6 +9,7 @@ import shutil
 import signal
 import subprocess
 import sys
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -67,20 +67,21 @@ def test_it_looks_for_collections_where_ansible_does(project, monkeypatch):
         for place in places:
             place.unlink(missing_ok=True)
             if chance.random() < 0.7:
-                lines = ["[defaults]", f"{chance.choice(['collections_path', 'home', 'forks'])} = {chance.choice(values)}"]
-                write(place, chance.choice(["\n", "\r\n"]).join(lines).replace("forks =", "; forks ="))
+                line = f"{chance.choice(['collections_path', 'home', '; home'])} = {chance.choice(values)}"
+                write(place, chance.choice(["\n", "\r\n"]).join(["[defaults]", line]))
         for name, choices in {"CONFIG": named, "HOME": values[:1], "COLLECTIONS_PATH": values[:3]}.items():
             monkeypatch.setenv(f"ANSIBLE_{name}", chance.choice(choices))
             if chance.random() < (0.2 if name == "CONFIG" else 0.8):
                 monkeypatch.delenv(f"ANSIBLE_{name}")
         manager = ConfigManager()
-        wanted = manager.get_config_value("COLLECTIONS_PATHS", variables={"ANSIBLE_HOME": manager.get_config_value("ANSIBLE_HOME")})
-        assert list(map(os.path.normpath, paths())) == wanted, json.dumps([each.read_text() for each in places if each.exists()])
+        home = {"ANSIBLE_HOME": manager.get_config_value("ANSIBLE_HOME")}
+        assert list(map(os.path.normpath, paths())) == manager.get_config_value("COLLECTIONS_PATHS", variables=home)
 
 
 def test_ansible_is_told_of_a_collection_beside_the_playbooks(project, monkeypatch):
     (project / "collections").symlink_to(CHECKOUT / "collections")
-    write(project.parent / "bin/ansible-playbook", f"#!{sys.executable}\nimport os; print(os.environ['ANSIBLE_COLLECTIONS_PATH'])")
+    code = "import os; print(os.environ['ANSIBLE_COLLECTIONS_PATH'])"
+    write(project.parent / "bin/ansible-playbook", f"#!{sys.executable}\n{code}")
     monkeypatch.setenv("ANSIBLE_COLLECTIONS_PATH", "/elsewhere")
     assert start("prod", "status").communicate()[0] == f"{project}/collections:/elsewhere\n"
 
@@ -94,7 +95,8 @@ def test_it_takes_ansibles_python_and_not_the_one_beside_it(project, form):
     write(program, {"plain": program.read_text(), "pip": pip, "wrapper": '#!/bin/sh\nexec real "$@"'}[form])
     (project.parent / "other").mkdir()
     (project.parent / "other/python3").symlink_to(Path(sys.executable).resolve())  # without Ansible's packages
-    done = subprocess.run([project.parent / "other/python3", "-S", "slipway", "prod", "key", "ada"], capture_output=True, text=True, check=False)
+    command = [project.parent / "other/python3", "-S", "slipway", "prod", "key", "ada"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
 
 
@@ -109,10 +111,16 @@ def test_a_closed_pipe_changes_no_status(project, words, status):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("send", "number", "status"),
-    [(os.killpg, signal.SIGINT, 130), (os.kill, signal.SIGINT, 130), (os.kill, signal.SIGTERM, 143), (os.kill, signal.SIGKILL, -9)],
+    [
+        (os.killpg, signal.SIGINT, 130),
+        (os.kill, signal.SIGINT, 130),
+        (os.kill, signal.SIGTERM, 143),
+        (os.kill, signal.SIGKILL, -9),
+    ],
 )
 def test_a_signal_ends_the_playbook(project, send, number, status):
-    with start("prod", "deploy", start_new_session=True, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as process:
+    heeds = partial(signal.signal, signal.SIGINT, signal.SIG_DFL)  # tests in the background would ignore it
+    with start("prod", "deploy", start_new_session=True, preexec_fn=heeds) as process:
         process.stdout.readline()
         send(process.pid, number)
         assert (process.communicate(timeout=50)[0], process.returncode) == ("cleaned up\n" * (status == 130), status)

@@ -97,15 +97,17 @@ class Watched(dict):
 
 @pytest.fixture
 def carry_out(tmp_path, monkeypatch):
-    """Return a function that gives the command of a line's playbook, or else the options that the verb's code has read."""
+    """Return a function that gives the command of a line's playbook, or else the options that the verb has read."""
     (tmp_path / "inventories/prod").mkdir(parents=True)
     for name in ("inventories/prod/hosts.yml", "policy.yml"):
         (tmp_path / name).touch()
     kubectl = MagicMock(**{"workloads.return_value": {"7": {"metadata": {"name": "shop"}}}})
     note = Note({"environment": "prod"}, str(tmp_path / "policy.yml"), ["shop"], "postgres", [])
-    for name, value in {"note": note, "kubectl": kubectl, "result": MagicMock(), "consent": EnvironmentSession.ask}.items():
+    members = {"note": note, "kubectl": kubectl, "result": MagicMock(), "consent": EnvironmentSession.ask}
+    for name, value in members.items():
         monkeypatch.setattr(EnvironmentSession, name, value)
-    for module, name in ((logs, "Reader"), (one_off, "Plan"), (one_off, "started"), (model, "choose"), (psql, "session")):
+    replaced = ((logs, "Reader"), (one_off, "Plan"), (one_off, "started"), (model, "choose"), (psql, "session"))
+    for module, name in replaced:
         monkeypatch.setattr(module, name, MagicMock())
     one_off.Plan.of().action.return_value = "run"
     monkeypatch.setattr(programs, "playbook", lambda argv, _: argv)
@@ -155,4 +157,5 @@ def test_each_option_is_read(name, carry_out):
 
 
 def test_the_search_for_variables_tells_playbooks_apart():
-    assert ("days" in read_by("costs"), "days" in read_by("site"), "candidate" in read_by("dump")) == (True, False, False)
+    assert "days" in read_by("costs") - read_by("site")
+    assert "candidate" in read_by("promote") - read_by("dump")

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import pr
 
 @pytest.fixture
 def paste(monkeypatch):
-    """Return a function that pastes a text at the prompt. Afterwards, nothing is left for the shell, and nothing was shown."""
+    """Return a function that pastes a text at the prompt. Nothing of it may be left for the shell."""
     keyboard, terminal = os.openpty()
     usual = termios.tcgetattr(terminal)
 
