@@ -33,7 +33,9 @@
 
     - name: Show the logins in use
       ansible.builtin.debug:
-        msg: "{{ item.secret }}: {{ item.login }}, version {{ item.version }}, {{ item.steps | join(', ') }} in {{ item.seconds }} s"
+        msg: >-
+          {{ item.secret }}: {{ item.login }}, version {{ item.version }},
+          {{ 'would get a new password' if ansible_check_mode else item.steps | join(', ') ~ ' in ' ~ item.seconds ~ ' s' }}
       loop: "{{ __slipway_rotation.rotated }}"
       loop_control:
         label: "{{ item.secret }}"

@@ -72,6 +72,7 @@
   until: __certificates_renewal.stale | length == 0
   retries: 45
   delay: 2
+  when: not ansible_check_mode
 
 - name: Show the certificates in use
   ansible.builtin.debug:
@@ -81,6 +82,14 @@
   loop: "{{ __certificates_renewal.ours }}"
   loop_control:
     label: "{{ item.name | slipway.platform.printable }}"
+  when: not ansible_check_mode
+
+- name: Show the certificates that would be renewed
+  ansible.builtin.debug:
+    msg: "would renew {{ __chosen | map(attribute='name') | unique | join(', ') | slipway.platform.printable }}"
+  vars:
+    __chosen: "{{ __certificates_renewal.ours if __certificates_renew == 'all' else __certificates_renewal.due }}"
+  when: ansible_check_mode and __chosen | length > 0
 
 - name: End the stage
   ansible.builtin.import_tasks: end.yml

@@ -93,6 +93,7 @@ class _Watched:
         self.lock = display._lock  # Ansible does not fork while this is held
         self.thins = self.mutes = self.advises = False
         self.door = ""
+        self.foretold = False  # a line has said what a run without --check would do
         self._process, self._print, self._prompt = os.getpid(), display.display, display.prompt_until
         vars(display).update(display=self._display, prompt_until=self._prompt_until)
         self._ended = threading.Event()
@@ -118,6 +119,7 @@ class _Watched:
             self.doing(msg)
             self._print(msg, log_only=True)
         elif not self.mutes or args or options:  # the core's lines have no options
+            self.foretold = self.foretold or (lines.foretells(msg) and not msg.startswith("[WARNING]"))
             msg = with_verbs(msg, self.door) if self.advises or msg.startswith("[WARNING]") else msg
             with self.lock, _discarding_closed_output():
                 self.screen.show(partial(self._print, msg, *args, **options))
@@ -275,6 +277,9 @@ class CallbackModule(Default):
         if self._watched:
             planned = self._watched.screen.holds
             self._watched.release([*changes.plan(self._changes, self._waits or not (stats.failures or stats.dark)), ""] if planned else ())
+            foreseen = planned or self._watched.foretold or stats.failures or stats.dark
+            if self._short and context.CLIARGS.get("check") and not foreseen:
+                self._say(["", lines.NOTHING_TO_DO])
         if not self._waits:  # Ansible's recap would count a failure
             super().v2_playbook_on_stats(stats)
 

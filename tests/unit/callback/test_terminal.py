@@ -44,7 +44,7 @@ OURS = """
   gather_facts: false
   tasks:
     - {name: Look around, ansible.builtin.assert: {that: true}}
-    - {name: Release, slipway.platform.release: {broken: "{{ broken | default(false) }}"}}
+    - {name: Release, tags: release, slipway.platform.release: {broken: "{{ broken | default(false) }}"}}
     - {name: Show the address, ansible.builtin.debug: {msg: ["curl 'a: b'", "\\e[2J"]}}
     - {name: Ask, ansible.builtin.pause: {prompt: Type the name}, when: ask is defined}
     - {name: Keep a secret, ansible.builtin.command: "sh -c 'echo hunter$((1+1)); exit 1'", no_log: true, when: secret is defined}
@@ -124,6 +124,13 @@ def test_hidden_output_stays_hidden(project: Path) -> None:
     shown = run(project, status=2, secret=True)
     assert "Keep a secret" in shown
     assert "hunter2" not in shown
+
+
+@pytest.mark.parametrize(("skipped", "said"), [("none", "would have deleted old"), ("release", "would change nothing")])
+def test_a_check_says_what_the_run_would_do(project: Path, skipped: str, said: str) -> None:
+    options = ("slipway.platform.site", "--check", "--skip-tags", skipped)
+    ended = ansible_playbook(*HERE, *options, environ=settings(project))
+    assert (said in ended.stdout, ended.stdout.count("would")) == (True, 1)
 
 
 @pytest.mark.parametrize("broken", [False, True])

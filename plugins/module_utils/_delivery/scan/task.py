@@ -160,7 +160,10 @@ def _judged(run: _Run, image: Image, place: Reference, documents: Sequence[sboms
 def _told(params: Mapping[str, Any], result: Result, check_mode: bool, progress: Progress) -> Result:
     for line in report.lines(result.images, result.sample):
         progress(line)
-    if params["path"] and not check_mode:
+    if check_mode:
+        signs = "sign the new results, and " if result.changed else ""
+        progress(f"would {signs}write scan.json and scan.sarif")
+    elif params["path"]:
         folder = Path(params["path"])
         files.make_private_folder(folder)
         saved = {"time": result.time, "database": result.database, "sample": result.sample, "images": list(map(asdict, result.images))}

@@ -69,7 +69,7 @@ def stages_of(marks: Sequence[Mapping[str, Any]], finished: float) -> tuple[Stag
 
 def headline(environment: str, url: str, check_mode: bool) -> str:
     if check_mode:
-        return f"nothing was changed: a run without --check creates or updates {environment}" + (f"; its address is {url}" if url else "")
+        return f"nothing was changed: a run without --check would create or update {environment}" + (f"; its address is {url}" if url else "")
     return f"{environment} is available at {url}" if url else f"{environment} is running; no service has a route"
 
 

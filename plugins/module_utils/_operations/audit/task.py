@@ -50,6 +50,8 @@ def audit(params: dict[str, Any], check_mode: bool, progress: Progress) -> resul
     found = result.of(answers, context, params["name"] or given.environment, [*warnings, *more])
     for line in result.lines(found):
         progress(line)
+    if check_mode and params["directory"]:
+        progress(f"would write audit.html, audit.json and audit.xml to {params['directory']}")
     return replace(found, files=_write(found, None if check_mode else params["directory"], params["page"], progress))
 
 

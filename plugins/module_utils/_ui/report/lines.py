@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -16,6 +17,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.report.change
 Result = Mapping[str, Any]
 SERVICES = 3
 STEPS = 3
+NOTHING_TO_DO = "nothing was changed, and a run without --check would change nothing"
+"""The end of a check in which no step has anything to do. So each step that would act must say so with "would"."""
+
+
+def foretells(line: str) -> bool:
+    return bool(re.search(r"\b[Ww]ould\b", line))
 
 
 def of_message(name: str, result: Result) -> list[str]:
@@ -44,6 +51,8 @@ def of_rollout(result: Result) -> list[str]:
 
 def of_summary(summary: Result, changes: Sequence[Change], check_mode: bool) -> list[str]:
     """Return the end of a run. Of many services, it lists those that changed. Only a first release gets all next steps."""
+    if check_mode and all(one.action is Action.UNUSED for one in changes):
+        return ["", NOTHING_TO_DO]
     if check_mode:
         return ["", summaries.headline(summary["environment"], summary["url"], check_mode)]
     changed = {one.name for one in changes}

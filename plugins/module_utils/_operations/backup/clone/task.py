@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ticker impo
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import databases, files, plan, source
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.choose import chosen
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.swap import Swaps
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.task import Prepared
@@ -28,7 +29,7 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
     plan.check_allowed(context.environment, name, params["settings"])
     swaps, asked = Swaps.of(context), {"from": name, "service": params["service"], "resource": params["resource"]}
     if begun := swaps.interrupted(PLAYBOOK, asked):
-        progress(f"An earlier run began to {begun.action}; this run finishes that")
+        progress(tell.resumed(begun.action, check_mode))
         return Prepared(begun.action, begun.name)
     parts = declared(context.results)
     scripts, wanted = plan.masks(params["settings"], parts, project_dir), chosen(parts, params["service"], params["resource"])
@@ -38,7 +39,7 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
         raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))
     action = plan.action(name, steps)
     if check_mode:
-        for line in lines:
+        for line in (*lines, f"Would {action}"):
             progress(line)
         return Prepared(action)
     with swaps.preparing([step.part for step in steps], action, PLAYBOOK, asked) as swap:

@@ -64,7 +64,8 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     if taken:
         raise InvalidInput(f"{taken[0].part} has a point {name} already, of {tell.when(taken[0].at)}: choose another name")
     if check_mode or not parts:
-        progress(f"Would save {', '.join(part.name for part in parts)}" if parts else "No service has data to save")
+        names = ", ".join(part.name for part in parts)
+        progress(f"Would save {names} as the point {name}" if parts else "No service has data to save")
         return Saved([], bool(parts))
     context.store.check_room()
     points = save.save(context, parts, name, params["quick"])
@@ -124,11 +125,14 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
     if planned.moment and save.outran(_revisions(swaps.context), request.service, planned.moment):
         back = tell.command(_commands(swaps.context), "rollback")
         progress(f"{request.service} was released with a migration since then. If its version needs the newer tables, go back to the earlier one: {back}")
-    return Prepared(planned.action, "" if check_mode else bring.prepare(swaps, request, planned, params["damaged"]).name)
+    if check_mode:
+        progress(f"Would {planned.action}")
+        return Prepared(planned.action)
+    return Prepared(planned.action, bring.prepare(swaps, request, planned, params["damaged"]).name)
 
 
 def _resumed(swaps: Swaps, begun: Swap, check_mode: bool) -> Prepared:
-    swaps.context.progress(f"An earlier run began to {begun.action}; this run finishes that")
+    swaps.context.progress(tell.resumed(begun.action, check_mode))
     if not (check_mode or begun.stopped):  # stopped services have written nothing since the comparison, and should not wait for another
         bring.compare(swaps, begun)
     return Prepared(begun.action, begun.name)

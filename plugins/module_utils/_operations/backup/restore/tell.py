@@ -93,3 +93,7 @@ def _covering(parts: Sequence[Part]) -> list[str]:
     for part in sorted(parts, key=lambda each: len(each.services)):
         names += [] if set(names) & set(part.services) else part.services[:1]
     return names
+
+
+def resumed(action: str, check_mode: bool) -> str:
+    return f"An earlier run began to {action}; this run {'would finish' if check_mode else 'finishes'} that"

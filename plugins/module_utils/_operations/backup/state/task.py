@@ -57,7 +57,10 @@ def backup_region(params: dict[str, Any], check_mode: bool, progress: Progress) 
 def backup_rebuild(params: dict[str, Any], check_mode: bool, progress: Progress) -> rebuild.Result:
     place, step = _place(params, progress), params["step"]
     if step == "plan":
-        return rebuild.plan(place, params["to"].strip(), params["site"].get("history") or "")
+        planned = rebuild.plan(place, params["to"].strip(), params["site"].get("history") or "")
+        if check_mode and planned.change:
+            progress(f"Would {planned.change}")
+        return planned
     if check_mode:
         return rebuild.Result()
     if not params["plan"]:

@@ -58,7 +58,7 @@ def test_the_lines_name_what_a_person_needs_next() -> None:
 
 def test_check_mode_does_not_claim_that_anything_runs() -> None:
     text = "\n".join(lines(SUMMARY, check_mode=True))
-    assert text.strip() == "nothing was changed: a run without --check creates or updates local; its address is https://hello.localhost:8443/"
+    assert text.strip() == "nothing was changed: a run without --check would create or update local; its address is https://hello.localhost:8443/"
 
 
 def test_the_document_is_what_was_given_and_nothing_else_is_left(tmp_path: Path) -> None:
