@@ -44,14 +44,19 @@ class Listed:
         variables = {name: dotenv.written(each) for name, each in env_file.read(self.data, folder).files.items()}
         return Description(self.path.name, {name: read_file(folder / name, KEPT) for name in names} | variables)
 
-    def differences(self, other: Description) -> list[str]:
-        """Return the files in which another description differs. If this one is gone or invalid, that is its score.yaml."""
+    def differences(self, other: Description, released: bool = False) -> list[str]:
+        """Return the files in which another description differs; score.yaml if this one is gone or invalid.
+
+        Line ends do not count, since git changes them on Windows. They do in mounted files that are ``released``.
+        """
         try:
             files = self.description().files
         except (SlipwayError, OSError, ValueError, LookupError, TypeError, AttributeError):
             return [other.score]
         names = {*files, *other.files} - {migration.NOTE}  # no checkout has it
-        return sorted((name for name in names if files.get(name) != other.files.get(name)), key=lambda name: (name != other.score, name))
+        exact = set(self._named()) if released else set()
+        differing = [name for name in names if not _same(files.get(name), other.files.get(name), name in exact)]
+        return sorted(differing, key=lambda name: (name != other.score, name))
 
     def _named(self) -> Iterator[str]:
         for container in self.data["containers"].values():
@@ -59,6 +64,12 @@ class Listed:
         for resource in self.data.get("resources", {}).values():
             if resource["type"] == "flags" and (file := resource.get("params", {}).get("file")):
                 yield file
+
+
+def _same(left: bytes | None, right: bytes | None, exact: bool) -> bool:
+    if exact or left is None or right is None or b"\0" in left:  # git takes such a file for binary
+        return left == right
+    return left.replace(b"\r\n", b"\n") == right.replace(b"\r\n", b"\n")
 
 
 def listed(items: Sequence[Mapping[str, Any]], project: Path) -> list[Listed]:

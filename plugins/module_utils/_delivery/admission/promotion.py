@@ -153,5 +153,5 @@ def _changed_without_a_build(state: ReleaseState, listed: Sequence[Listed]) -> I
     for each in (one for one in listed if not one.built):
         entry = served[each.name].entry if each.name in served else None
         before = state.kept.description(entry) if entry else None
-        if before is None or each.differences(before):
+        if before is None or each.differences(before, released=True):
             yield each.name
