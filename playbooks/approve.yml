@@ -4,15 +4,23 @@
 #   --diff                     show all of it, not only its summary
 #   -e plan_hash=sha256:...    sign only if it is still the plan with this hash
 #   -e plan=plan.json          take the plan from a file, instead of from the environment's cluster
-# Shows the plan and signs an approval that is valid for the given hours. The approval is attached to the digests in their source registry.
+# Shows the plan and signs an approval that is valid for the given hours, or a period such as 30m, unless the policy would not count it.
+# The approval is attached to the digests in their source registry.
 - name: Approve a promotion plan
   hosts: all
   gather_facts: false
   vars_files: [vars.yml, vars/promotion.yml]
   module_defaults:
+    slipway.platform.promotion_statement:
+      signer: "{{ __promotion_signer }}"
+      judged_by: "{{ __slipway_rejections }}"
+      ca_file: "{{ __promotion.ca_file }}"
+      auth_file: "{{ __promotion.auth_file }}"
+      aws_profile: "{{ slipway.aws.profile }}"
     slipway.platform.promotion_waiting: "{{ __promotion_waiting }}"
   vars:
     slipway_stage: approve
+    __warns: true # so the key is also found if the policy can't be read
   tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml
@@ -21,6 +29,7 @@
       slipway.platform.promotion_waiting:
         version: "{{ version | default(undef('name the waiting version, with -e version=v1.4.0, or a saved plan, with -e plan=plan.json'), true) }}"
         service: "{{ service | default('') }}"
+        policy: "{{ __slipway_policy }}"
       register: __promotion_listed
       when: plan is not defined
 
@@ -30,18 +39,22 @@
           plan: "{{ plan if plan is defined else __promotion_listed.plans[0] }}"
           hash: "{{ plan_hash | default('') }}"
           environment: "{{ slipway_environment }}"
-          hours: "{{ hours | default(24) }}"
+          period: "{{ hours | string if hours is defined else omit }}"
+          named:
+            version: "{{ version | default('') | string }}"
+            candidate: "{{ candidate | default('') | string }}"
+            service: "{{ service | default('') | string }}"
+            commit: "{{ commit | default('') | string }}"
+            plan_hash: "{{ plan_hash | default(none) }}"
+            rollback: "{{ rollback | bool if rollback is defined else none }}"
+          # Anybody may read the plan with --check, which then takes the inventory's key.
+          reader: "{{ signer is not defined and key is not defined }}"
           details: "{{ ansible_diff_mode }}"
-        signer: "{{ __promotion_signer }}"
-        ca_file: "{{ __promotion.ca_file }}"
-        auth_file: "{{ __promotion.auth_file }}"
-        aws_profile: "{{ slipway.aws.profile }}"
       register: __promotion_approval
 
-    - name: Show the approval's reference
+    - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ __promotion_approval.statements | map(attribute='reference') }}"
-      when: not ansible_check_mode
+        msg: "{{ __promotion_approval.lines }}"
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

@@ -14,4 +14,4 @@
         item: "{{ about | default(undef('name the item: -e about=on-call')) }}"
         text: "{{ text | default(undef('say what holds, and where an auditor finds it, in the variable text')) }}"
         days: "{{ days | default(omit) }}"
-        signer: "{{ __promotion_signer_typed | combine(__promotion_password) }}"
+        signer: "{{ __promotion_typed | combine(__promotion_password) }}"

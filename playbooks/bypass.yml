@@ -1,14 +1,23 @@
 ---
 # ansible-playbook playbooks/bypass.yml -i prod -e images=registry.example.com/hello@sha256:... -e "reason='orders are lost'" \
-#   -e signer=alice -e key=~/keys/alice.key [-e gates=promotion] [-e hours=1]
-# Signs an emergency bypass for these images, separated by commas. It counts if `bypass` of the policy names the signer.
+#   -e signer=alice -e key=~/keys/alice.key [-e gates=promotion] [-e hours=1, or a period such as 30m]
+# Signs an emergency bypass for these images, separated by commas. It is refused unless `bypass` of the policy allows it.
 # The gate `promotion` lets site.yml -e checkout=true release them. Other gates, such as soak or windows, are opened for promote.yml.
 - name: Sign a bypass
   hosts: all
   gather_facts: false
   vars_files: [vars.yml, vars/promotion.yml]
+  module_defaults:
+    slipway.platform.promotion_statement:
+      signer: "{{ __promotion_signer }}"
+      judged_by: "{{ __slipway_rejections }}"
+      services: "{{ slipway_services | default([]) | selectattr('name', 'defined') | map(attribute='name') }}"
+      ca_file: "{{ __promotion.ca_file }}"
+      auth_file: "{{ __promotion.auth_file }}"
+      aws_profile: "{{ slipway.aws.profile }}"
   vars:
     slipway_stage: bypass
+    __warns: true # so the key is also found if the policy can't be read
   tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml
@@ -22,19 +31,12 @@
               environment: "{{ slipway_environment }}"
               gates: "{{ (gates | default('promotion')).split(',') | map('trim') }}"
               reason: "{{ reason | default(undef('say why the bypass is needed: -e reason=<text>')) }}"
-              expires: "{{ '%Y-%m-%dT%H:%M:%SZ' | strftime(now().timestamp() + hours | default(1) | float * 3600, utc=true) }}"
-        signer: "{{ __promotion_signer }}"
-        ca_file: "{{ __promotion.ca_file }}"
-        auth_file: "{{ __promotion.auth_file }}"
-        aws_profile: "{{ slipway.aws.profile }}"
+            period: "{{ hours | default(1) | string }}"
       register: __promotion_bypass
 
-    - name: Show the bypass's reference
+    - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ item.digest }} has a bypass: {{ item.reference }}"
-      loop: "{{ __promotion_bypass.statements }}"
-      loop_control:
-        label: "{{ item.digest }}"
+        msg: "{{ __promotion_bypass.lines }}"
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

@@ -10,10 +10,13 @@
   vars_files: [vars.yml, vars/promotion.yml]
   vars:
     slipway_stage: reject
+    __warns: true # so the key is also found if the policy can't be read
     __lifts: "{{ lift | default(false) | string | lower in ['true', 'yes'] }}"
   module_defaults:
     slipway.platform.promotion_statement:
       signer: "{{ __promotion_signer }}"
+      judged_by: "{{ __slipway_rejections }}"
+      services: "{{ slipway_services | default([]) | selectattr('name', 'defined') | map(attribute='name') }}"
       ca_file: "{{ __promotion.ca_file }}"
       auth_file: "{{ __promotion.auth_file }}"
       aws_profile: "{{ slipway.aws.profile }}"
@@ -26,9 +29,16 @@
     - name: Check the option lift
       ansible.builtin.assert:
         that: lift | string | lower in ['true', 'yes', 'false', 'no']
-        fail_msg: write -e lift=true or -e lift=false
+        fail_msg: "lift is {{ lift | slipway.platform.printable }}: write -e lift=true or -e lift=false"
         quiet: true
       when: lift is defined
+
+    - name: Check the option everywhere
+      ansible.builtin.assert:
+        that: everywhere | string | lower in __promotion_switch
+        fail_msg: "everywhere is {{ everywhere | slipway.platform.printable }}: write -e everywhere=true or -e everywhere=false"
+        quiet: true
+      when: everywhere is defined
 
     - name: Lift the rejection
       when: __lifts
@@ -42,10 +52,9 @@
               rejections: "{{ __slipway_rejections }}"
           register: __promotion_lift
 
-        - name: Show the lifted rejections
+        - name: Show the result of the lift
           ansible.builtin.debug:
-            msg: "{{ ['would lift:' if ansible_check_mode else 'lifted:'] | product(__promotion_lift.lifted) | map('join', ' ') | slipway.platform.printable }}"
-          when: __promotion_lift.lifted | length > 0
+            msg: "{{ __promotion_lift.lines | slipway.platform.printable }}"
 
         - name: Stop after the lift
           ansible.builtin.meta: end_play
@@ -64,12 +73,9 @@
         rejected: "{{ __promotion_rejection.statements | map(attribute='digest') }}"
         store_optional: true
 
-    - name: Show the rejection's reference
+    - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ item.digest }} is rejected: {{ item.reference }}"
-      loop: "{{ __promotion_rejection.statements }}"
-      loop_control:
-        label: "{{ item.digest }}"
+        msg: "{{ __promotion_rejection.lines }}"
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

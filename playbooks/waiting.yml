@@ -24,6 +24,7 @@
         store: "{{ slipway.store }}"
         namespace: "{{ slipway_namespace }}"
         directory: "{{ slipway_state_dir }}"
+        policy: "{{ __slipway_policy }}"
         withdraw: "{{ withdraw | default('') }}"
         service: "{{ service | default('') }}"
       register: __promotion_listed
@@ -31,6 +32,8 @@
     - name: Show the waiting promotions
       ansible.builtin.debug:
         msg: "{{ __promotion_listed.promotions or 'no promotion waits' }}"
+      # The list would still have the version, below the line that says what would happen to it.
+      when: not (ansible_check_mode and withdraw is defined)
 
     - name: Write the list
       ansible.builtin.copy:

@@ -37,14 +37,17 @@ __promotion_waiting:
   namespace: "{{ slipway_namespace }}"
   directory: "{{ slipway_state_dir }}"
 
+# The filter bool takes all other texts for false, so a misspelt switch would do the opposite.
+__promotion_switch: ["true", "yes", "on", "1", "false", "no", "off", "0", ""]
+
 # The signing key. On the command line: -e signer=ada [-e key=FILE]. If the key has a password, put it into the variable SLIPWAY_KEY_PASSWORD.
 # A key that is typed takes the place of one in KMS or Transit.
 __promotion_signer: >-
-  {{ (promotion_signer if promotion_signer.key_file is defined else {}) | combine(__promotion_signer_typed, __promotion_password)
+  {{ (promotion_signer if promotion_signer.key_file is defined else {}) | combine(__promotion_typed, __promotion_password)
      if key is defined or signer is defined else promotion_signer | default({}) }}
 # Neither comes from the inventory, or the name would not match the key.
-__promotion_signer_typed:
+__promotion_typed:
   name: "{{ signer | default(undef(__promotion_unnamed)) }}"
-  key_file: "{{ key if key is defined else lookup('slipway.platform.signer_key', signer, policy=__slipway_policy | default('')) }}"
+  key_file: "{{ key if key is defined else lookup('slipway.platform.signer_key', signer, policy=__slipway_policy | default(''), unjudged=__warns is defined) }}"
 __promotion_unnamed: "name the owner of the key: -e signer=<name>, or --signer NAME after a verb"
 __promotion_password: "{{ {'password_variable': 'SLIPWAY_KEY_PASSWORD'} if lookup('ansible.builtin.env', 'SLIPWAY_KEY_PASSWORD') else {} }}"

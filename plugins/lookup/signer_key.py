@@ -18,6 +18,10 @@ options:
   policy:
     description: The environment's C(policy.yml). The file need not exist.
     type: str
+  unjudged:
+    description: Whether to take the key in C(~/.slipway/keys) if the policy can't be read.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -44,7 +48,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing i
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        policy, unjudged = Path(kwargs.get("policy") or ""), bool(kwargs.get("unjudged"))
         try:
-            return [str(pairs.find(str(name), Path(kwargs.get("policy") or ""))) for name in terms]
+            return [str(pairs.find(str(name), policy, unjudged)) for name in terms]
         except SlipwayError as error:
             raise AnsibleLookupError(error.message) from None

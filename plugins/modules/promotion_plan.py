@@ -107,6 +107,12 @@ options:
   plan:
     description: Saved plan that must still be valid.
     type: path
+  named:
+    description:
+      - What a person has typed, of C(version), C(candidate), C(service), C(commit), C(requester), C(plan_hash) and
+        C(rollback). The module fails if O(plan), or with O(resume) the waiting plan, has something else.
+    type: dict
+    version_added: 0.1.0
   begun:
     description:
       - Plan of an earlier run that may have been interrupted. If it matches this request and is still valid, the module continues with it, so that its

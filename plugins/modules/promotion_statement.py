@@ -43,11 +43,28 @@ options:
             V(bypassed): C(environment), C(gates), C(reason), C(expires).'
         type: dict
         required: true
+      period:
+        description: Sets the field C(expires) by a period such as V(30m) or V(1d), or by a number of hours.
+        type: str
+        version_added: 0.1.0
       once:
         description: Attach no V(tested), V(verified) or V(scanned) if this key has signed the same result before. Other types are never repeated.
         type: bool
         default: false
         version_added: 0.1.0
+  judged_by:
+    description:
+      - An environment's policy and registries, as in O(lift.rejections).
+      - With it, the gates judge each approval, rejection and bypass first. The module fails if one can never count.
+      - Without a policy, nothing is judged. If the policy can't be read, the module signs and warns.
+    type: dict
+    version_added: 0.1.0
+  services:
+    description: Names of services. If a version stands in the place of an image, the error names their images.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
   releases:
     description: The result RV(slipway.platform.serving_attach#module:releases). Each statement V(verified) then signs the description of its image.
     type: dict
@@ -69,6 +86,19 @@ options:
         description: Validity of the approval in hours.
         type: int
         default: 24
+      period:
+        description: Takes the place of O(approve.hours). A period such as V(30m) or V(1d), or a number of hours.
+        type: str
+        version_added: 0.1.0
+      named:
+        description: What the plan must agree with, as in O(slipway.platform.promotion_plan#module:named).
+        type: dict
+        version_added: 0.1.0
+      reader:
+        description: Whether check mode only shows the plan, and does not fail, if the approval would not count.
+        type: bool
+        default: false
+        version_added: 0.1.0
       hash:
         description: Hash that the plan must have.
         type: str
@@ -149,6 +179,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+lines:
+  description: The result of an approval, a rejection, a lift or a bypass, for people.
+  type: list
+  elements: str
+  returned: success
 lifted:
   description: The rejections that O(lift) has lifted, each as a line for people.
   type: list

@@ -28,7 +28,7 @@ options:
     description: Plan that was carried out. It is removed, together with the plans of older versions. Needs O(policy).
     type: path
   policy:
-    description: Policy file of the environment, which defines the order of versions.
+    description: Policy file of the environment, which defines the spelling and the order of versions.
     type: path
   withdraw:
     description: Version whose plans are removed.

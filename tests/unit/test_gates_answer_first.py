@@ -8,6 +8,7 @@ import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.pairs import ensure_pair
 from support import actions, kube_api
 from support.prod import running_prod
 from support.registry import Fault
@@ -171,3 +172,39 @@ def test_an_approver_needs_no_cluster(prod):
     prod.run("approve", ends=0, settings={"promotion_ca_file": prod.ca_file}, **given)
     prod.kube.faults.clear()
     assert prod.ask("v1.0.0-rc.1", "one")["outcome"] == "allow"
+
+
+@pytest.mark.parametrize("typed", [{"candidate": "two"}, {"commit": "f" * 40}, {"requester": "tom"}])
+def test_a_schedule_resumes_only_the_plan_that_it_names(prod, typed):
+    for tag in ("one", "two"):
+        prod.build(tag)
+    prod.gates(frozen())
+    prod.ask("v1.0.0-rc.1", "one", commit=COMMIT)
+    ((name, value),) = typed.items()
+    with pytest.raises(AssertionError, match=f"differs from the waiting plan: its {name} is {value}"):
+        prod.ask("v1.0.0-rc.1", typed.get("candidate", "one"), commit=typed.get("commit", ""), resume=True, named=typed)
+    assert prod.ask("v1.0.0-rc.1", "one", resume=True, commit=COMMIT[:7], named={})["outcome"] == "defer"
+    assert prod.waiting()["promotions"][0]["commit"] == COMMIT
+
+
+def test_a_refusal_or_a_check_leaves_the_waiting_promotion(prod):
+    prod.created()
+    prod.build("one")
+    prod.gates(APPROVALS)
+    prod.ask("v1.0.0-rc.1", "one")
+    rejection = {"image": f"{prod.host}/shop:one", "reason": "loses orders"}
+    other = {"plan": str(prod.folder / "plan.json"), "version": "v1.0.0-rc.2"}
+    stranger = prod.folder / "dave.key"
+    ensure_pair(stranger, stranger.with_suffix(".pub"))
+    with prod.untouched():
+        assert "no key of dave" in prod.run("reject", ends=2, **rejection, signer="dave", key=str(stranger))
+        assert "would not wait any more" in prod.run("reject", "--check", ends=0, **rejection)
+        assert "everywhere is ture" in prod.run("reject", ends=2, **rejection, everywhere="ture")
+        assert "would not wait any more" in prod.run("waiting", "--check", ends=0, withdraw="v1.0.0-rc.1")
+        assert "write v1.0.0-rc.1" in prod.run("waiting", ends=2, withdraw="1.0.0-rc.1")
+        read = prod.run("approve", "--check", ends=0, version="v1.0.0-rc.1")
+        assert "is not an approver" in " ".join(read.split())  # Ansible folds the line
+        assert "is not an approver" in prod.run("approve", ends=2, version="v1.0.0-rc.1", hours="8h")
+        for playbook in ("approve", "promote"):
+            assert "its version is v1.0.0-rc.2" in prod.run(playbook, ends=2, **other)
+    assert len(prod.waiting()["promotions"]) == 1

@@ -35,6 +35,9 @@ def test_tags_and_soaks_follow_what_runs(prod):
     assert tags() == {"v1.0.0-rc.1": first, "stable": first}
     prod.run("promote", ends=0, settings=SETTINGS, version="v2.0.0-rc.1", candidate="build-3")
     assert tags() == {"v1.0.0-rc.1": first, "v2.0.0-rc.1": third, "stable": third}
+    back = {"settings": SETTINGS, "rollback": True}
+    assert "write v1.0.0-rc.1" in prod.run("promote", "--check", ends=2, version="1.0.0-rc.1", **back)
+    assert "would return to shop v1.0.0-rc.1" in prod.run("promote", "--check", ends=0, version="v1.0.0-rc.1", **back)
     shown = prod.run("rollback", ends=0, settings=SETTINGS | {"promotion_signer": prod.signer("nobody")})
     with signing.connect(prod.registry) as client:
         assert stays.last(stays.in_order((), stays.notices(client, "shop", third, prod.name))).gone

@@ -44,6 +44,16 @@ def period(text: str, where: str = "the period", *, zero: bool = False) -> timed
     raise InvalidInput(f"{where} is {text!r}, which is too long: write a shorter time, such as 52w")
 
 
+def hours_or_period(text: str, where: str) -> timedelta:
+    """Read a period, or a bare number as hours. Raise ``InvalidInput`` for other texts, and below a second."""
+    seconds = seconds_in(text)
+    with suppress(ValueError, OverflowError):
+        length = timedelta(seconds=round(float(text) * 3600) if seconds is None else seconds)
+        if length > timedelta(0):
+            return length
+    raise InvalidInput(f"{where} is {text!r}: write a number of hours above 0, or a period such as 30m, 1h30m or 1d")
+
+
 def duration(length: timedelta | float, units: int = 3) -> str:
     """Write a length of time, or seconds, rounded down: ``45 s``, ``3 min 12 s``, ``1 h 2 min``, ``2 d 3 h 5 min``.
 

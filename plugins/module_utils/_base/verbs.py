@@ -125,7 +125,7 @@ _APPROVE = {
     **_SIGNER,
     "plan-hash": Option("HASH", "sign only if the plan still has this hash"),
     "plan": Option("FILE", "take the plan from this file instead of the cluster"),
-    "hours": Option("NUMBER", "the approval is valid for so long; by default 24"),
+    "hours": Option("PERIOD", "the approval is valid for so many hours, or a period such as 30m or 2d; by default 24"),
     **_SERVICE,
     **_RUN,
 }
@@ -142,7 +142,7 @@ _BYPASS = {
     **_REASON,
     **_SIGNER,
     "gates": Option("GATE,...", "the gates to open, such as soak,windows; by default promotion, which deploy --checkout needs"),
-    "hours": Option("NUMBER", "the bypass is valid for so long; by default 1"),
+    "hours": Option("PERIOD", "the bypass is valid for so many hours, or a period such as 30m; by default 1"),
     **_CHECK,
     **_SHOWN,
 }

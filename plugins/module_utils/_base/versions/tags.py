@@ -7,7 +7,7 @@ A tag can't contain ``+`` (OCI distribution specification, "pulling manifests"),
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Literal
 
@@ -64,6 +64,17 @@ def read(text: str, scheme: Scheme) -> Tag:
     if version.prerelease and version.rc is None:
         raise InvalidInput(f"`{text}` is a pre-release, but not a release candidate: write {to_tag(text).partition('-')[0]}-rc.1")
     return Tag(text, "rc" if version.prerelease else "release", version)
+
+
+def check_spelling(text: str, known: Iterable[str]) -> None:
+    """Raise ``InvalidInput`` if a text is none of the known versions, but another spelling of one."""
+
+    def plain(version: str) -> str:
+        return to_tag(version).strip().lower().removeprefix("v")
+
+    same = {each for each in known if plain(each) == plain(text)}
+    if same and text not in same:
+        raise InvalidInput(f"`{text}` is not the spelling of that version: write {min(same)}")
 
 
 def versions(tags: Mapping[str, str], scheme: Scheme) -> list[Tag]:

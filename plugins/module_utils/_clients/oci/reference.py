@@ -77,8 +77,8 @@ class Reference:
             raise InvalidInput(f"{text!r} is not an image reference: write it without the scheme, as registry/repository")
         name, at, digest_text = text.partition("@")
         digest = Digest.parse(digest_text) if at else None
-        registry, slash, path = name.partition("/")
-        if not slash or not _looks_like_host(registry):
+        registry, _, path = name.partition("/")
+        if not is_full(name):
             raise InvalidInput(f"{text!r} is not a full image reference: write the registry before the repository, for example localhost:5001/{name}")
         if not _REGISTRY.fullmatch(registry):
             raise InvalidInput(f"{text!r} is not an image reference: {registry!r} is not a host or host:port")
@@ -91,8 +91,7 @@ class Reference:
     @classmethod
     def familiar(cls, text: str) -> Reference:
         """Parse a name as docker does: without a registry it is an image of Docker Hub, and without a tag or digest it has the tag ``latest``."""
-        host, slash, _ = text.partition("/")
-        found = cls.parse(text if slash and _looks_like_host(host) else f"{DOCKER_HUB[0]}/{text}")
+        found = cls.parse(text if is_full(text) else f"{DOCKER_HUB[0]}/{text}")
         return found if found.tag or found.digest else replace(found, tag="latest")
 
     @property
@@ -113,7 +112,7 @@ def check_repository(repository: str) -> None:
 
 def check_tag(tag: str) -> None:
     if not _TAG.fullmatch(tag):
-        hint = "; '+' is written '_' in tags" if "+" in tag else ""
+        hint = f"; '+' is written '_' in tags, as in {tag.replace('+', '_')!r}" if "+" in tag else ""
         raise InvalidInput(f"{tag!r} is not a tag: at most 128 characters of A-Z, a-z, 0-9, '_', '.' and '-', not starting with '.' or '-'{hint}")
 
 
@@ -124,5 +123,7 @@ def _normalise_docker_hub(registry: str, repository: str) -> tuple[str, str]:
     return DOCKER_HUB[0], repository if "/" in repository else f"library/{repository}"
 
 
-def _looks_like_host(text: str) -> bool:
-    return "." in text or ":" in text or text == "localhost"
+def is_full(text: str) -> bool:
+    """Tell whether the name of an image begins with a registry."""
+    host, slash, _ = text.partition("/")
+    return bool(slash) and ("." in host or ":" in host or host == "localhost")

@@ -12,14 +12,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, signatures, stop
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.bypass import PROMOTION
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS, Fact, Verdict, deny, names
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gather import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
-
-GATE = "promotion"
-"""The name under which a bypass opens the promotion as a whole, except for the gates that the policy keeps shut."""
 
 
 def granted(asked: Rejections, images: Sequence[str], now: datetime, started: Started) -> dict[str, dict[str, str]]:
@@ -34,7 +32,7 @@ def granted(asked: Rejections, images: Sequence[str], now: datetime, started: St
     shut = [verdict for _, verdicts in found.values() for verdict in verdicts]
     if not shut:
         return {image: {"by": fact.by, **{key: str(fact.predicate[key]) for key in ("reason", "expires")}} for image, (fact, _) in found.items() if fact}
-    gates = sorted({GATE, *(verdict.gate for verdict in shut)})
+    gates = sorted({PROMOTION, *(verdict.gate for verdict in shut)})
     reasons = "".join(f"\n  {reason}" for reason in dict.fromkeys(verdict.reason for verdict in shut))
     if closed := sorted(set(gates) & (set(bypass.SHUT) - rules.bypass.also)):
         raise Denied(f"{start}.{reasons}\nNo bypass opens {', '.join(closed)} here, unless `bypass.also` of the policy lists it.")
@@ -52,9 +50,10 @@ def _shut(asked: Rejections, rules: Policy, trust: Trust, image: str, connect: C
     opened = bypass.read(rules.bypass, candidate, facts, now)
     why = "; ".join(filter(None, (*opened.ignored, facts.why_unknown(FACTS, candidate.digest))))
     wanted = rules.part(signatures.Signatures)
+    missing = f"{candidate.service} has no bypass for `{PROMOTION}`"
     verdicts = [
-        deny(GATE, "missing", f"{candidate.service} has no bypass for `{GATE}`" + (f" ({why})" if why else "")),
+        deny(PROMOTION, "missing", missing + (f" ({why})" if why else "")),
         stop.gate(rules.part(stop.Stop), candidate, facts, now),
         *([signatures.gate(wanted, candidate, facts, now)] if wanted else []),
     ]
-    return opened.gates.get(GATE), [each for each in bypass.apply(verdicts, opened) if each.outcome != "allow"]
+    return opened.gates.get(PROMOTION), [each for each in bypass.apply(verdicts, opened) if each.outcome != "allow"]

@@ -45,8 +45,8 @@ def gate(part: Approvals, candidate: Candidate, facts: Facts, now: datetime) -> 
     given: set[str] = set()
     ignored: list[str] = []
     for fact in facts.of("approved", candidate.digest):
-        if flaw := _flaw(part, candidate, fact, now):
-            ignored.append(f"{fact.by}: {flaw}")
+        if why := flaw(part, candidate, fact, now):
+            ignored.append(f"{fact.by}: {why}")
         else:
             given.add(fact.by)
     count = f"{len(given)} of {part.quorum} approvals ({names(given)})"
@@ -57,7 +57,7 @@ def gate(part: Approvals, candidate: Candidate, facts: Facts, now: datetime) -> 
     return deny(GATE, "quorum", f"{count} of this plan; {names(open_to)} can approve it{not_counted}")
 
 
-def _flaw(part: Approvals, candidate: Candidate, fact: Fact, now: datetime) -> str:
+def flaw(part: Approvals, candidate: Candidate, fact: Fact, now: datetime) -> str:
     """Return the reason why an approval does not count; empty if it does."""
     if fact.by not in part.people:
         return "is not an approver"

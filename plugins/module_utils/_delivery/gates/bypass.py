@@ -17,6 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.a
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Fact, Facts, Verdict, allow, moment, span
 
 GATE = "bypass"
+PROMOTION = "promotion"
+"""The name under which a bypass opens the promotion as a whole, except for the gates that the policy keeps shut."""
 # Gates that a bypass opens only if the policy allows it.
 SHUT = ("rejected", "signatures", "stop")
 

@@ -20,14 +20,25 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.i
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import fingerprint, pem
 
 
-def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: Signer, connect: Connect, now: datetime, check_mode: bool = False) -> say.Result:
+def lift(
+    image: str,
+    reason: str,
+    everywhere: bool,
+    asked: Rejections,
+    signer: Signer,
+    connect: Connect,
+    now: datetime,
+    check_mode: bool = False,
+    unjudged: bool = False,
+) -> say.Result:
     """Lift the rejections that apply to the environment; with ``everywhere``, those of all environments. Raise ``InvalidInput`` if the key can lift none.
 
     The statement goes to each repository that has one of them, because some readers see only one.
+    ``unjudged``: the policy can't be read, so the key may be one that lifts the rejections of others.
     """
     given = named(image, "the image")
     digest = str(connect(given.registry).manifest(given.repository, str(given.digest or given.tag)).digest)
-    part = _rules(asked)
+    part, fields = _rules(asked), {"reason": reason, "key": pem(signer.public_key)}
     _check_key(asked, signer)
     applies = None if everywhere else {"", asked.environment, asked.rules.upstream_name if asked.rules else ""}
     wanted: list[say.StatementSpec] = []
@@ -38,9 +49,12 @@ def lift(image: str, reason: str, everywhere: bool, asked: Rejections, signer: S
         judged = rejected.judged(part, _read(asked, place, connect), digest, applies)
         standing, ever_rejected = [each for each, lift in judged if lift is None], ever_rejected or bool(judged)
         own = _own(standing, asked, signer, place, connect) if standing else {}
-        lifted, stay = lifted | own, stay | {rejected.name_of(each): each for each in standing if rejected.name_of(each) not in own}
-        if own:
-            wanted.append(say.StatementSpec("lifted", str(place), {"reason": reason, "rejections": sorted(own), "key": pem(signer.public_key)}))
+        others = {rejected.name_of(each): each for each in standing if rejected.name_of(each) not in own}
+        # Two statements, because a reader without a policy refuses one that names the rejection of another key.
+        for each in filter(None, (own, others if unjudged else {})):
+            wanted.append(say.StatementSpec("lifted", str(place), {**fields, "rejections": sorted(each)}))
+            lifted |= each
+        stay |= {} if unjudged else others
     rest = list(_staying(stay.values(), part, digest))
     if not wanted and rest:
         raise InvalidInput(f"{signer.name} can lift no rejection of {short(digest)}. It is {'. It is '.join(rest)}")

@@ -5,13 +5,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import hours_or_period
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import Scheme
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
@@ -19,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import same_person
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
     environments,
+    named,
     plan,
     prepare,
     running,
@@ -84,6 +88,13 @@ def missing_policy(params: Mapping[str, Any]) -> str:
     return str(params["policy"]) if params["policy"] and not Path(params["policy"]).exists() else ""
 
 
+def scheme(params: Mapping[str, Any]) -> Scheme | None:
+    """Return the numbering of versions; None without a policy that can be read."""
+    with suppress(InvalidInput):
+        return policy.load(Path(params["policy"]), keys=False).versions.scheme if params["policy"] else None
+    return None
+
+
 def plan_request(params: Mapping[str, Any], carry: prepare.Carry, entries: Sequence[waiting.Entry] = ()) -> prepare.Request:
     """Create the request of ``promotion_plan``. A saved plan provides the values that the options leave out."""
     saved = plan.read(Path(params["plan"])) if params["plan"] else None
@@ -127,37 +138,57 @@ def wanted(params: Mapping[str, Any], now: datetime) -> tuple[say.StatementSpec,
     """Return the statements of ``promotion_statement``."""
     releases = (params.get("releases") or {}).values()
     signed = {("verified", one["image"]): {name: one[name] for name in ("description", "versions")} for one in releases if one["description"]}
-    asked = [(one, image) for one in params["statements"] for image in one["images"]]
+    asked = [(_lasting(one, now), image) for one in params["statements"] for image in one["images"]]
     found = [say.StatementSpec(one["type"], image, one["fields"] | signed.get((one["type"], image), {}), bool(one.get("once"))) for one, image in asked]
     for night in params.get("nights", ()):
         fields = {name: night[name] for name in statements.FIELDS["slept"] if night[name]}
         found += [say.StatementSpec("slept", image, fields) for image in night["images"]]
     if params["approve"]:
         approve = params["approve"]
-        planned = plan.read(Path(approve["plan"])).plan
+        saved = plan.read(Path(approve["plan"]))
+        planned = saved.plan
         if approve["hash"] not in ("", planned.hash):
             raise InvalidInput(f"the plan is now {planned.hash}, not {approve['hash']}: read it again before you approve it")
-        found += approvals(planned, approve["environment"], approve["hours"], params["signer"]["name"], now)
+        named.check(approve["named"] or {}, saved, "the plan", whole=False)
+        hours = approve["hours"] if approve["period"] is None else approve["period"]
+        found += approvals(planned, approve["environment"], hours, params["signer"]["name"], now)
     if not found:
         raise InvalidInput("there is no statement to sign: set statements, each with at least one image, or approve")
     return tuple(found)
 
 
-def approvals(planned: plan.Plan, environment: str, hours: int, by: str, now: datetime) -> list[say.StatementSpec]:
+def _lasting(statement: Mapping[str, Any], now: datetime) -> Mapping[str, Any]:
+    if statement.get("period") is None:
+        return statement
+    if "expires" in statement["fields"]:
+        raise InvalidInput(f"the statement {statement['type']!r} has both period and the field expires: leave one out")
+    return {**statement, "fields": {**statement["fields"], "expires": _expiry(statement["period"], now)}}
+
+
+def _expiry(hours: int | str, now: datetime) -> str:
+    try:
+        return stamp(now + hours_or_period(str(hours), "hours"))
+    except OverflowError:
+        raise InvalidInput(f"hours is {hours}: the signature would expire after the year 9999") from None
+
+
+def approvals(
+    planned: plan.Plan,
+    environment: str,
+    hours: int | str,
+    by: str,
+    now: datetime,
+) -> list[say.StatementSpec]:
     """Return an approval of a plan for each of its digests, to be attached at the digest's source."""
     if planned.environment != environment:
         raise InvalidInput(f"the plan is for {planned.environment!r}, but the approval is for {environment!r}: choose the matching inventory or plan")
     if not planned.is_built:
         raise InvalidInput("this promotion still waits for its build, so it has no plan to approve yet")
-    if hours <= 0:
+    if isinstance(hours, int) and hours <= 0:
         raise InvalidInput(f"hours is {hours}: an approval must last at least one hour")
     if same_person(by, planned.requester):
         raise InvalidInput(f"{planned.requester} requested this promotion, so an approval by {by} would not count: somebody else has to approve it")
-    try:
-        expires = stamp(now + timedelta(hours=hours))
-    except OverflowError:
-        raise InvalidInput(f"hours is {hours}: the approval would expire after the year 9999") from None
-    fields = {"environment": environment, "plan": planned.hash, "expires": expires}
+    fields = {"environment": environment, "plan": planned.hash, "expires": _expiry(hours, now)}
     return [say.StatementSpec("approved", f"{prepare.bare(change.source)}@{change.digest}", fields) for change in planned.changes]
 
 

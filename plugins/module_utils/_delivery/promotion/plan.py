@@ -119,6 +119,11 @@ class Saved:
     effects: Sequence[Mapping[str, Any]] = ()
     commit: str | None = None
 
+    def fits(self, commit: str) -> bool:
+        """Tell whether the plan may be that of a commit. Either hash may be shortened, or unknown."""
+        own = self.commit or ""
+        return own.startswith(commit) or commit.startswith(own)
+
 
 def document(saved: Saved) -> dict[str, Any]:
     """Return the plan as a JSON value: its content, and the values that the hash does not cover."""

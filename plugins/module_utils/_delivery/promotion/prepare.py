@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import time
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions import tags as tag_names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
@@ -213,7 +214,7 @@ def _prepared(
 def _continued(request: Request, recorded: Collection[str]) -> Request:
     """Return the request with the plan and the requester of the kept entry."""
     kept = request.kept.saved if request.kept else None
-    if kept is None or request.saved or (request.commit and kept.commit and request.commit != kept.commit):
+    if kept is None or request.saved or not kept.fits(request.commit):
         return request
     saved = kept if request.resume and kept.plan.is_built else None
     return replace(request, begun=kept, saved=saved, requester=request.requester if kept.plan.hash in recorded else kept.plan.requester)
@@ -299,16 +300,26 @@ def _check(request: Request, policy: Policy) -> None:
 
 
 def _check_service(service: Service, policy: Policy) -> None:
+    _check_version(service, policy.versions.scheme)  # first: without a candidate, the source has this tag, too
     with wrong_at(f"services, {service.name}, source {service.source!r}"):
         Reference.parse(service.source)
     with wrong_at(f"services, {service.name}, destination {service.destination!r}"):
         place = Reference.parse(service.destination)
     if place.tag or place.digest:
         raise InvalidInput(f"{service.name}: write the destination as registry/repository, and its tags in tags: {service.destination}")
+
+
+def _check_version(service: Service, scheme: tag_names.Scheme) -> None:
     for tag in service.tags:
         check_tag(tag)
-    if not version_of(service.tags, policy.versions.scheme):
-        raise InvalidInput(f"{service.name}: none of its tags ({', '.join(service.tags) or 'there are none'}) is a version: add one, such as v1.4.0")
+    if version_of(service.tags, scheme):
+        return
+    none = f"{service.name}: none of its tags ({', '.join(service.tags) or 'there are none'}) is a version"
+    for tag in service.tags[:1]:  # the others may move
+        is_misspelt = bool(tag_names.versions({tag: ""}, scheme))
+        with wrong_at(service.name if is_misspelt else none):
+            tag_names.read(tag, scheme)
+    raise InvalidInput(f"{none}: add one, such as v1.4.0")
 
 
 def _change(service: Service, policy: Policy, connect: Connect, waits: bool) -> Change:

@@ -67,15 +67,24 @@ def planned(saved: Saved, known: Commits, whole: bool = False) -> list[str]:
     return [*details, *_summary(saved.plan, known, whole), asked, *_gates(saved), _hash(saved.plan)]
 
 
-def lines(prepared: Prepared, saved: Saved, known: Commits, previewed: Any = (), whole: bool = False) -> list[str]:
+def lines(
+    prepared: Prepared,
+    saved: Saved,
+    known: Commits,
+    previewed: Any = (),
+    whole: bool = False,
+    check_mode: bool = False,
+) -> list[str]:
     """Return the plan for its requester. ``previewed``: the diff of the release's dry run."""
     settled = "already carried out" if prepared.recorded else "already in place" if prepared.stands else ""
+    replaces, count = ("would replace", "would no longer count") if check_mode else ("replaces", "no longer count")
+    replaced = f"This plan {replaces} the one that waited, whose approvals {count}: {'; '.join(prepared.replaces)}"
     return [
         *(_summary(saved.plan, known, whole, _repairs(saved.plan, previewed)) if prepared.built and not settled else _services(saved.plan, {}, known)),
         *(_effects(saved) if whole else ()),
         *([] if settled else _gates(saved)),
         *(f"not counted: {text}" for text in _ignored(prepared.ignored, whole)),
-        *([f"This plan replaces the one that waited, whose approvals no longer count: {'; '.join(prepared.replaces)}"] if prepared.replaces else []),
+        *([replaced] if prepared.replaces else []),
         f"plan {prepared.hash}: {settled}" if settled else _hash(saved.plan),
     ]
 

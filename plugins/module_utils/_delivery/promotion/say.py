@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
@@ -28,12 +28,16 @@ _ALWAYS_NEWS = ("tested", "verified", "scanned")
 
 @dataclass(frozen=True)
 class StatementSpec:
-    """A requested statement: its type, the image (a tag is resolved once), and the fields of its type. ``once``: an equal earlier result will do."""
+    """A requested statement: its type, the image (a tag is resolved once), and the fields of its type.
+
+    ``once``: an equal earlier result will do. ``counts``: tells whether an equal earlier statement can replace it.
+    """
 
     type: str
     image: str
     fields: Mapping[str, Any]
     once: bool = False
+    counts: Callable[[statements.Fact], bool] = lambda _: True
 
 
 @dataclass(frozen=True)
@@ -50,11 +54,15 @@ class Said:
 
 @dataclass(frozen=True)
 class Result:
-    """``statements``: in the order of the request. ``lifted``: the rejections that they lift, for people."""
+    """``statements``: in the order of the request. ``lifted``: the rejections that they lift, for people.
+
+    ``lines``: the result for the person who signs.
+    """
 
     statements: tuple[Said, ...]
     lifted: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)
 
     @property
     def changed(self) -> bool:
@@ -79,7 +87,8 @@ def _checked(one: StatementSpec, by: str, now: datetime) -> tuple[StatementSpec,
 def _say(one: StatementSpec, image: Reference, predicate: Mapping[str, Any], signer: Signer, connect: Connect, check_mode: bool) -> Said:
     registry = connect(image.registry)
     subject = registry.manifest(image.repository, str(image.digest or image.tag)).descriptor
-    before = None if one.type in _ALWAYS_NEWS and not one.once else _said_before(connect, image, str(subject.digest), one.type, predicate, signer)
+    is_news = one.type in _ALWAYS_NEWS and not one.once
+    before = None if is_news else _said_before(connect, image, str(subject.digest), one, predicate, signer)
     if before and one.type == "rejected" and _is_lifted(before, connect, image):
         # Within the same second, it would be the very statement that was lifted.
         predicate, before = {**predicate, "time": max(predicate["time"], stamp(before.time + timedelta(seconds=1)))}, None
@@ -97,11 +106,19 @@ def _say(one: StatementSpec, image: Reference, predicate: Mapping[str, Any], sig
     return Said(one.type, one.image, str(subject.digest), where, predicate["time"], True)
 
 
-def _said_before(connect: Connect, image: Reference, digest: str, kind: str, predicate: Mapping[str, Any], signer: Signer) -> statements.Fact | None:
+def _said_before(
+    connect: Connect,
+    image: Reference,
+    digest: str,
+    one: StatementSpec,
+    predicate: Mapping[str, Any],
+    signer: Signer,
+) -> statements.Fact | None:
     """Return an equal statement by this key that is valid for at least as long. Of deployments, only the newest counts."""
+    kind = one.type
     found = attached.read(connect(image.registry), image.repository, Digest.parse(digest), Trust({signer.name: signer.public_key}))
     matter = [fact for fact in statements.facts(found.statements) if fact.type == kind and fact.environment == predicate.get("environment", "")]
-    for fact in reversed(matter[-1:] if kind == "deployed" else matter):
+    for fact in filter(one.counts, reversed(matter[-1:] if kind == "deployed" else matter)):
         ends = fact.predicate.get("expires")
         if _content(fact.predicate) == _content(predicate) and (not ends or timestamps.parse(ends) >= timestamps.parse(predicate["expires"])):
             return fact

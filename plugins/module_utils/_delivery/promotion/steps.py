@@ -12,10 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals, same_person
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import bare
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared, bare
 
 _VERIFY = ("not_verified", "too_old", "verification_failed", "end_unknown")
 
@@ -42,22 +42,46 @@ def denials(saved: Saved) -> list[Mapping[str, Any]]:
     return [one for one in saved.verdicts if one["outcome"] == "deny" and one["code"] not in waiting.AWAITED]
 
 
+def ending(prepared: Prepared, saved: Saved, run: Run) -> list[str]:
+    """Return the last lines of a plan. A run that carries it out has none, because its result follows."""
+    if not prepared.stands and prepared.outcome != "allow":
+        return lines(saved, prepared.next_time, prepared.forecast, run)
+    if not run.check_mode:
+        return []
+    plan = saved.plan
+    result = ", ".join(f"{one.service} {one.version} ({short(one.digest)})" for one in plan.changes)
+    if prepared.stands or prepared.recorded:
+        unsaved = " No plan was saved." if run.file and prepared.stands else ""
+        return [f"Nothing would change: {plan.environment} has received {result} already.{unsaved}"]
+    verb = "return to" if all(one.rollback for one in plan.changes) else "get"
+    place = f" The plan is in {run.file}." if run.file else ""
+    return [f"Without --check, {plan.environment} would {verb} {result}. Nothing was released.{place}"]
+
+
 def lines(saved: Saved, next_time: str, forecast: str, run: Run) -> list[str]:
     """Return the end of a plan that is not allowed. ``next_time`` and ``forecast``: as in ``Prepared``."""
     closed = [one for one in saved.verdicts if one["outcome"] != "allow"]
-    commands: dict[str, str] = {}
-    for verdict in denials(saved) or closed:  # nobody can approve a plan that is denied
-        for command in _commands(saved, verdict, run):
-            commands.setdefault(command, verdict["gate"])
-    table = [f"  {line}" for line in _table.lines((), [(gate, command) for command, gate in commands.items()])]
+    table = _opening(saved, denials(saved) or closed, run)  # nobody can approve a plan that is denied
     if not waits(saved):
-        return [f"Denied by: {_gates(denials(saved))}.", *table]
+        would = [f"Without --check, {waiting.name_of(saved.plan)} would be denied, too."] if run.check_mode else []
+        return [f"Denied by: {_gates(denials(saved))}.", *table, *would]
     times = [timestamps.parse(text) for text in (next_time, *(one["next_time"] for one in closed)) if text]
     until = f", until {moment(max(times))}{'' if next_time else ' at the earliest'}" if times else ""
     # Each gate may open in time, but not all at once: an approval can expire before a window opens.
     never = [f"  {forecast}"] if forecast and not next_time and all(one["next_time"] for one in closed) else []
     again = "repeat this command" + (" without --check" if run.check_mode else "")
-    return [f"The promotion waits for: {_gates(closed)}{until}. Nothing was released. {_place(saved, run)}", *never, *table, f"Then {again}."]
+    start = f"The promotion of {waiting.name_of(saved.plan)} would wait" if run.check_mode else "The promotion waits"
+    head = f"{start} for: {_gates(closed)}{until}. Nothing was released. {_place(saved, run)}"
+    return [head, *never, *table, f"Then {again}."]
+
+
+def _opening(saved: Saved, verdicts: list[Mapping[str, Any]], run: Run) -> list[str]:
+    """Return a table of the commands that open these gates."""
+    commands: dict[str, str] = {}
+    for verdict in verdicts:
+        for command in _commands(saved, verdict, run):
+            commands.setdefault(command, verdict["gate"])
+    return [f"  {line}" for line in _table.lines((), [(gate, command) for command, gate in commands.items()])]
 
 
 def _gates(verdicts: list[Mapping[str, Any]]) -> str:

@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     carry,
     drills,
     images,
-    lift,
+    named,
     options,
     plan,
     prepare,
@@ -33,11 +33,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     say,
     settings,
     share,
+    sign,
     status,
     steps,
     waiting,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -49,25 +49,29 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
     kept, entries, _ = _kept(params, namespace or "", check_mode)
     reached = access(params)
     request = options.plan_request(params, carry.look(reached, params["moving_tags"]), entries)
+    if params["named"] is not None:
+        named.check_request(params["named"], request, entries)
     with Registries(reached) as connect:
         prepared = prepare.prepare(request, connect, utc_now())
         saved = plan.parse(prepared.plan, "the plan")
         commits = report.commits(saved.plan, connect) if params["show"] else {}
     if request.resume and (request.kept is None or request.kept.stopped):
-        progress("this promotion does not wait any more, so there is nothing to resume")
+        end = "nothing would be resumed" if check_mode else "there is nothing to resume"
+        progress(f"this promotion does not wait any more, so {end}")
         return replace(prepared, stands=True)
     prepared = _explained(prepared, saved)
     if params["show"]:
         # The dry run of a rollout that has begun only undoes its steps.
-        shown = partial(report.lines, prepared, saved, commits, () if request.rolling_out else request.manifests)
+        previewed = () if request.rolling_out else request.manifests
+        shown = partial(report.lines, prepared, saved, commits, previewed, check_mode=check_mode)
         ambiguous = any(one is not request.kept and waiting.is_of(one.saved.plan, saved.plan.changes[0].version, "") for one in entries)
         approvals = policy.load(request.policy).part(Approvals)
         run = steps.Run(started, approvals, bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
-        end = [] if prepared.stands or prepared.outcome == "allow" else steps.lines(saved, prepared.next_time, prepared.forecast, run)
-        prepared = replace(prepared, lines=(*shown(whole=True), *end))
+        last = steps.ending(prepared, saved, run)
+        prepared = replace(prepared, lines=(*shown(whole=True), *last))
         # Ansible shows the differences of a dry run itself.
         manifests = [] if report.is_dry_run(request.manifests) else report.difference(saved.plan)
-        for line in (*manifests, *prepared.lines) if params["details"] else (*shown(), *end):
+        for line in (*manifests, *prepared.lines) if params["details"] else (*shown(), *last):
             progress(line)
     return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
 
@@ -82,8 +86,7 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
     kept, entries, unknown = _kept(params, params["namespace"], check_mode)
     if unknown:
         progress(f"the waiting promotions are unknown, and only this machine keeps a plan: {unknown}")
-    if params["withdraw"] and not any(waiting.is_of(one.saved.plan, params["withdraw"], params["service"]) for one in entries):
-        progress(f"no promotion of {params['withdraw']} waits in the environment")
+    _check_withdrawal(params, entries, check_mode, progress)
     changed, removed = False, []
     if kept and (params["keep"] or params["done"] or params["withdraw"] or params["rejected"]):
         changed = bool(params["keep"]) and kept.keep(plan.read(Path(params["keep"])))
@@ -91,9 +94,24 @@ def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progre
         entries = kept.read()
     own_name = waiting.name_of(plan.read(Path(params["done"])).plan) if params["done"] else ""
     for name in (name for name in removed if name != own_name):
-        progress(f"the promotion of {name} does not wait any more")
+        progress(f"the promotion of {name} {'would' if check_mode else 'does'} not wait any more")
     files = _plan_files(params, entries, bool(kept))
     return waiting.Result(waiting.listed([one.saved for one in entries if not one.stopped]), files, removed, changed or bool(removed), unknown)
+
+
+def _check_withdrawal(
+    params: dict[str, Any],
+    entries: list[waiting.Entry],
+    check_mode: bool,
+    progress: Progress,
+) -> None:
+    if params["service"] and not (params["withdraw"] or params["version"]):
+        raise InvalidInput(f"the service {params['service']} only limits a withdrawal: name the version to withdraw")
+    plans = [one.saved.plan for one in entries]
+    if params["withdraw"] and not any(waiting.is_of(each, params["withdraw"], params["service"]) for each in plans):
+        waiting.check_spelling(plans, params["withdraw"], options.scheme(params))
+        what = f"{params['service']} {params['withdraw']}".strip()
+        progress(f"no promotion of {what} waits in the environment{', so nothing would change' if check_mode else ''}")
 
 
 def _plan_files(params: dict[str, Any], entries: list[waiting.Entry], has_store: bool) -> list[str]:
@@ -106,6 +124,7 @@ def _plan_files(params: dict[str, Any], entries: list[waiting.Entry], has_store:
     if last and (not has_store or last.commit is None) and last.plan not in [saved.plan for saved in plans]:
         plans, files = [*plans, last], [*files, str(own)]
     if params["version"]:
+        waiting.check_spelling([saved.plan for saved in plans], params["version"], options.scheme(params))
         files = [files[waiting.choose([saved.plan for saved in plans], params["version"], params["service"])]]
     return files
 
@@ -154,20 +173,7 @@ def promotion_images(params: dict[str, Any], check_mode: bool, progress: Progres
 
 
 def promotion_statement(params: dict[str, Any], check_mode: bool, progress: Progress) -> say.Result:
-    now = utc_now()
-    if given := params.get("lift"):
-        if params["statements"] or params["approve"] or params["nights"]:
-            raise InvalidInput("lift can't be combined with statements, approve or nights: give it a task of its own")
-        asked, key = Rejections.of(given["rejections"]), signer(params["signer"])
-        with Registries(access(params)) as connect:
-            return lift.lift(given["image"], given["reason"], given["everywhere"], asked, key, connect, now, check_mode)
-    wanted, key = options.wanted(params, now), signer(params["signer"])
-    with Registries(access(params)) as connect:
-        if params["approve"]:
-            saved = plan.read(Path(params["approve"]["plan"]))
-            for line in report.planned(saved, report.commits(saved.plan, connect), params["approve"]["details"]):
-                progress(line)
-        return say.say(wanted, key, connect, now, check_mode)
+    return sign.sign(params, utc_now(), check_mode, progress)
 
 
 def promotion_status(params: dict[str, Any], check_mode: bool, progress: Progress) -> status.Result:

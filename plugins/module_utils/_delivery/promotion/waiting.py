@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import PLAN, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import release
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions import tags as tag_names
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import Scheme
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import refusals
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
@@ -79,7 +80,7 @@ class Waiting:
             return bool(self.remove(lambda other: name_of(other) == name and _sources(other) == _sources(saved.plan)))
         begun = None
         if before and before.saved.plan.hash == saved.plan.hash:
-            begun, saved = before.begun, replace(saved, commit=saved.commit or before.saved.commit)
+            begun, saved = before.begun, replace(saved, commit=_commit(before.saved, saved))
         if saved.outcome == "allow" and (begun is None or (before and before.stopped)):
             begun = max((revision.number for revision in self._revisions()), default=0)
         if before and (begun, plan.document(replace(saved, created=before.saved.created))) == (before.begun, plan.document(before.saved)):
@@ -112,6 +113,14 @@ def is_of(planned: Plan, version: str, service: str) -> bool:
     return any(one.version == version and service in ("", one.service) for one in planned.changes)
 
 
+def check_spelling(plans: Sequence[Plan], version: str, scheme: Scheme | None) -> None:
+    """Raise ``InvalidInput`` for a misspelt version. ``scheme``: that of the policy, if it is known."""
+    known = {change.version for planned in plans for change in planned.changes}
+    tag_names.check_spelling(version, known)
+    if scheme and version not in known:
+        tag_names.read(version, scheme)
+
+
 def choose(plans: Sequence[Plan], version: str, service: str) -> int:
     """Return the index of the only plan of a version."""
     found = [index for index, planned in enumerate(plans) if is_of(planned, version, service)]
@@ -138,7 +147,7 @@ def listed(plans: Sequence[Saved]) -> list[dict[str, Any]]:
     return [
         {
             "version": saved.plan.changes[0].version,
-            "candidate": _candidate(saved.plan.changes[0].source),
+            "candidate": candidate_of(saved.plan.changes[0].source),
             "services": [change.service for change in saved.plan.changes],
             "requester": saved.plan.requester,
             "commit": saved.commit or "",
@@ -163,11 +172,16 @@ def name_of(planned: Plan) -> str:
     return ", ".join(sorted(f"{one.service} {'back to ' if one.rollback else ''}{one.version}" for one in planned.changes))
 
 
+def _commit(before: Saved, now: Saved) -> str | None:
+    """Keep the earlier commit if a request names none, or shortens it: a schedule needs the full hash."""
+    return before.commit if (before.commit or "").startswith(now.commit or "") else now.commit
+
+
 def _sources(planned: Plan) -> dict[str, str]:
     return {change.service: change.source for change in planned.changes}
 
 
-def _candidate(source: str) -> str:
+def candidate_of(source: str) -> str:
     reference = Reference.parse(source)
     return "@".join(str(part) for part in (reference.tag, reference.digest) if part)
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.versions.tags import check_spelling
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 
 _LISTED = 15  # versions in a message
@@ -66,8 +67,9 @@ def removed(records: Sequence[Record]) -> set[str]:
 
 
 def never_recorded(records: Sequence[Record], version: str, service: str) -> NotFound:
-    """Return the error for a version without a record, of one service or ("") of any."""
+    """Return the error for a version without a record, of one service or ("") of any. Raise for a misspelt one."""
     known = list(dict.fromkeys(each.release["version"] for each in reversed(records) if service in ("", each.service)))
+    check_spelling(version, known)
     more = f", and {len(known) - _LISTED} older ones" if len(known) > _LISTED else ""
     choice = f"choose one of {', '.join(known[:_LISTED])}{more}" if known else "there is none"
     if records and not known:

@@ -48,9 +48,18 @@ def ensure_pair(private: Path, public: Path, password: bytes | None = None) -> b
     return made
 
 
-def find(name: str, policy: Path) -> Path:
-    """Return the private key of a signer: beside the public key that the policy has for this name, or else in ``HOME``."""
-    folders = [*_beside(name, policy), Path(HOME).expanduser()]
+def find(name: str, policy: Path, unjudged: bool = False) -> Path:
+    """Return the private key of a signer: beside the public key that the policy has for this name, or else in ``HOME``.
+
+    ``unjudged``: the caller warns of a policy that can't be read, so the key in ``HOME`` will do then.
+    """
+    home = Path(HOME).expanduser()
+    try:
+        folders = [*_beside(name, policy), home]
+    except InvalidInput:
+        if not (unjudged and (home / f"{name}.key").is_file()):
+            raise
+        folders = [home]
     places = list(dict.fromkeys(folder / f"{name}.key" for folder in folders))
     if found := next((path for path in places if path.is_file()), None):
         return found

@@ -73,3 +73,4 @@ def test_the_key_beside_the_policys_comes_first():
     POLICY.write_text("keys: [")
     with pytest.raises(InvalidInput, match=r"policy\.yml"):
         pairs.find("alice", POLICY)
+    assert pairs.find("alice", POLICY, unjudged=True) == PRIVATE.resolve()

@@ -1,0 +1,117 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run ``promotion_statement``: judge what a person wants to sign, sign it, and say what follows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, Registries, access
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, is_full
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import lift, options, plan, report, say, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.counts import Judge
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
+
+
+def sign(params: Mapping[str, Any], now: datetime, check_mode: bool, progress: Progress) -> say.Result:
+    if params["lift"]:
+        return _lift(params, now, check_mode)
+    judge = Judge.of(params["judged_by"] or {"environment": ""})
+    wanted, key = options.wanted(params, now), signer(params["signer"])
+    with Registries(access(params)) as connect:
+        for one in wanted:
+            _check_image(one.image, judge, params["services"], connect)
+        saved = plan.read(Path(params["approve"]["plan"])) if params["approve"] else None
+        if saved:
+            for line in report.planned(saved, report.commits(saved.plan, connect), params["approve"]["details"]):
+                progress(line)
+        try:
+            warnings = judge.check(wanted, key, now, saved.plan if saved else None)
+        except InvalidInput as error:
+            if not (check_mode and saved and params["approve"]["reader"]):
+                raise
+            return say.Result((), lines=[error.message, "An approver would add -e signer=<name>, or --signer NAME."])
+        done = say.say([judge.renewing(one, now) for one in wanted], key, connect, now, check_mode)
+    lines = list(_told(wanted, done.statements, check_mode))
+    if saved:
+        end = judge.end(wanted[-1], now)
+        lines += _approved(saved.plan, end, done, key.name, check_mode)
+        if params["approve"]["period"] is not None and end < timestamps.parse(wanted[-1].fields["expires"]):
+            warnings.append(f"approvals.valid of the policy ends the approval earlier, after {exact(end - now)}")
+    return replace(done, warnings=warnings, lines=lines)
+
+
+def _lift(params: Mapping[str, Any], now: datetime, check_mode: bool) -> say.Result:
+    if params["statements"] or params["approve"] or params["nights"]:
+        raise InvalidInput("lift can't be combined with statements, approve or nights: give it a task of its own")
+    given = params["lift"]
+    judge, asked = Judge.of(given["rejections"]), Rejections.of({**given["rejections"], "unchecked": True})
+    key, request = signer(params["signer"]), (given["image"], given["reason"], given["everywhere"])
+    unjudged = bool(judge.unreadable) and (asked.rules is None or key.name in asked.rules.rejected.lifters)
+    with Registries(access(params)) as connect:
+        _check_image(given["image"], judge, params["services"], connect)
+        done = lift.lift(*request, asked, key, connect, now, check_mode, unjudged)
+    lines = [f"{'would lift' if check_mode else 'lifted'}: {each}" for each in done.lifted]
+    nothing = f"{'nothing would change' if check_mode else 'nothing changes'}: the rejections are lifted already"
+    return replace(done, warnings=[*judge.doubts, *done.warnings], lines=lines or [nothing])
+
+
+def _check_image(text: str, judge: Judge, services: Sequence[str], connect: Connect) -> None:
+    """Refuse a version, a digest or a service in the place of an image, and name the images that it may mean."""
+    if not judge.folders or is_full(text):
+        return
+    name, mark, target = ("", "@", text) if text.startswith("sha256:") else text.partition("@" if "@" in text else ":")
+    if not mark and text not in services:
+        name, mark, target = "", ":", text
+    names = [name.partition(":")[0].rpartition("/")[2]] if name else services
+    targets = [mark + target, *([f":v{target}"] if target[:1].isdigit() else [])] if target else []
+    places = [f"{folder}/{each}" for folder in judge.folders for each in names]
+    found = [place + each for place in places for each in targets if _exists(place + each, connect)]
+    form = f"{judge.folders[0]}/{names[0] if len(names) == 1 else '<service>'}:<tag>"
+    advice = " or ".join(found) or f"{form}; if the promotion of a version waits, the tag is its candidate"
+    raise InvalidInput(f"nothing was signed: {text!r} is not the full name of an image: write {advice}")
+
+
+def _exists(image: str, connect: Connect) -> bool:
+    with suppress(SlipwayError):
+        place = Reference.parse(image)
+        return connect(place.registry).find(place.repository, str(place.digest or place.tag)) is not None
+    return False
+
+
+def _told(wanted: Sequence[say.StatementSpec], done: Sequence[say.Said], check_mode: bool) -> Iterator[str]:
+    for one, said in zip(wanted, done, strict=True):
+        where = one.fields.get("environment") or "all environments"
+        if one.type == "rejected":
+            verbs, what = ("would be", "is"), f"rejected for {where}"
+        elif one.type == "bypassed":
+            until = _until(timestamps.parse(one.fields["expires"]), said.changed)
+            verbs, what = ("would get", "has"), f"a bypass of {', '.join(one.fields['gates'])} in {where} {until}"
+        else:
+            continue
+        if check_mode and said.changed:
+            yield f"{said.digest} {verbs[0]} {what}"
+        else:
+            yield f"{'nothing would change: ' if check_mode else ''}{said.digest} {verbs[1]} {what}: {said.reference}"
+
+
+def _approved(planned: plan.Plan, end: datetime, done: say.Result, by: str, check_mode: bool) -> list[str]:
+    what = f"{waiting.name_of(planned)} for {planned.environment} {_until(end, done.changed)}"
+    if not check_mode:
+        return [f"{by} has approved {what}", *(each.reference for each in done.statements)]
+    return [f"{by} would approve {what}" if done.changed else f"nothing would change: {by} has approved {what}"]
+
+
+def _until(end: datetime, changed: bool) -> str:
+    return f"until {moment(end)}{'' if changed else ' or later'}"
