@@ -9,17 +9,19 @@
   vars:
     slipway_stage: rollback
     slipway_needs: [cluster_result]
+    # The modules refuse "", but would take a null for an option that is not set.
+    __slipway_revision: "{{ '' if revision | default('') is none else revision | default('previous') }}"
   module_defaults:
     slipway.platform.serving_admit:
       store: "{{ slipway.store }}"
       scope: "{{ __slipway_scope }}"
       admission: "{{ slipway.admission }}"
-      revision: "{{ revision | default('previous') }}"
+      revision: "{{ __slipway_revision }}"
     slipway.platform.release:
       kubeconfig: "{{ slipway.kubeconfig }}"
       name: "{{ slipway_namespace }}"
       namespace: "{{ slipway_namespace }}"
-      revision: "{{ revision | default('previous') }}"
+      revision: "{{ __slipway_revision }}"
       author: "{{ requester | default(__slipway_user) }}"
   pre_tasks:
     - name: Begin the stage
@@ -56,7 +58,7 @@
         step: before
         store: "{{ slipway.store }}"
         scope: "{{ __slipway_scope }}"
-        revision: "{{ revision | default('previous') }}"
+        revision: "{{ __slipway_revision }}"
 
     - name: Roll back
       block:
@@ -83,23 +85,9 @@
     - name: Check the autoscalers
       ansible.builtin.import_tasks: tasks/autoscalers.yml
 
-    - name: Read the running release
-      slipway.platform.release_info:
-        kubeconfig: "{{ slipway.kubeconfig }}"
-        name: "{{ slipway_namespace }}"
-        namespace: "{{ slipway_namespace }}"
-      register: __slipway_running
-
-    - name: Show the running release
+    - name: Show the result
       ansible.builtin.debug:
-        msg: "{{ [__head] + __lines }}"
-      vars:
-        __head: "{{ slipway_namespace }} serves revision {{ __slipway_running.revision }}, after {{ __slipway_rollback.seconds }} s"
-        __names: "{{ __slipway_running.services.keys() | list }}"
-        __tagged: "{{ dict(__names | product([{'tag': ''}])) | combine(__slipway_running.images) }}" # an image that score.yaml names has no version
-        __versions: "{{ __names | map('extract', __tagged) | map(attribute='tag') | list }}"
-        __images: "{{ __slipway_running.services.values() | map(attribute='image') | list }}"
-        __lines: "{{ __names | zip(__versions) | map('join', ' ') | map('trim') | zip(__images) | map('join', ': ') | list }}"
+        msg: "{{ __slipway_rollback.summary }}"
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

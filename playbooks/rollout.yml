@@ -55,6 +55,11 @@
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml
 
+    - name: Show the result
+      ansible.builtin.debug:
+        msg: "{{ __release.summary }}"
+      when: ansible_check_mode and not __release.waits
+
     - name: End the run if the rollout continues later
       ansible.builtin.include_tasks: tasks/waits.yml
       vars:

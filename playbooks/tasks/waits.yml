@@ -1,9 +1,10 @@
 ---
-# The caller sets __waits: next_time and lines of the module rollout.
+# The caller sets __waits: next_time and lines of the module rollout, and in check mode its summary.
 - name: Show where the rollout stands
   ansible.builtin.debug:
-    msg: "{{ __waits.lines + ['to resume after ' ~ __waits.next_time ~ ', ' ~ __command] }}"
+    msg: "{{ __waits.lines + (__waits.summary | default([]) or [__resume]) }}"
   vars:
+    __resume: "to resume after {{ __waits.next_time }}, {{ __command }}"
     # Only a promotion records itself.
     __command: "{{ 'repeat this command' if slipway_stage == 'promote' else 'run: ' ~ lookup('slipway.platform.playbook_command', 'rollout') }}"
 

@@ -12,7 +12,7 @@ author: Slipway maintainers (@slipway)
 description:
   - Reports, for each environment, the version and digest of each service, when and by whom it was released, its health, its rollout, and which gates block
     saved plans. Prints tables and returns the same data.
-  - The history of the release says which image is intended. Once the ledger has a record, a built image also needs a record or a bypass.
+  - The history of the release says which version is intended. Once the ledger has a record, a built version also needs a record or a bypass.
   - Compares the intended images with the image ids that the nodes report for every container of every pod, including init containers, sidecars and ephemeral
     containers. The result is V(yes), V(no) or V(unknown) for each pod. A negative result does not make the module fail.
 options:
@@ -105,6 +105,7 @@ environments:
   contains:
     environment: {description: Name of the environment., type: str}
     asleep: {description: Since when the environment sleeps; empty if it is awake., type: str}
+    note: {description: 'Without the cluster, says that the versions are only the last promoted ones.', type: str}
     unknown: {description: 'Data that could not be read, and the reason; empty if everything was read.', type: str}
     services:
       description:

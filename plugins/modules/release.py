@@ -78,6 +78,11 @@ restores:
   description: Number of the earlier revision whose manifests this one restored; 0 if they are new.
   returned: success
   type: int
+summary:
+  description: With O(revision), lines that name the revision and the versions that serve now, or would in check mode.
+  returned: success
+  type: list
+  elements: str
 restored_revision:
   description: Number of the revision that was restored after a failure; 0 if there was none, or if restoring it failed too.
   returned: failure

@@ -145,6 +145,11 @@ lines:
   returned: success
   type: list
   elements: str
+summary:
+  description: Lines that say what a run would do with each rollout, and which versions would serve.
+  returned: in check mode without manifests
+  type: list
+  elements: str
 tests:
   description: Images that passed each kind of test, when their rollout ended well. The suite is V(integration), V(smoke), V(load) or V(rollout).
   returned: success
@@ -158,7 +163,7 @@ verdicts:
   elements: dict
   sample: [{service: shop, verdict: unknown, reason: there were no requests or no metrics}]
 decided:
-  description: Whether O(word) was stored.
+  description: Whether O(word) was stored, or would be in check mode.
   returned: success
   type: bool
 begun:

@@ -44,6 +44,18 @@ def test_tags_and_soaks_follow_what_runs(prod):
     assert (tags()["stable"], "verify" in shown) == (first, True)
 
 
+def test_a_check_names_the_target_and_a_wrong_revision_changes_nothing(prod):
+    first, _ = (prod.build(f"build-{number}") for number in (1, 2))
+    for number in (1, 2):
+        prod.run("promote", ends=0, version=f"v{number}.0.0-rc.1", candidate=f"build-{number}")
+    with prod.untouched():
+        shown = prod.run("rollback", "--check", ends=0)
+        assert all(text in shown for text in ("would return to revision 1", f"would serve v1.0.0-rc.1: {prod.host}/shop@{first}"))
+        assert "serves" not in shown
+        for typed, named in (("", "''"), (None, "''"), ("v1.0.0-rc.1", "'v1.0.0-rc.1'")):
+            assert f"revision is {named}: write previous" in prod.run("rollback", ends=2, revision=typed)
+
+
 def test_a_lift_needs_a_rejection(prod):
     prod.build("build-1")
     given = {"image": f"{prod.host}/shop:build-1", "reason": "a wrong test"}

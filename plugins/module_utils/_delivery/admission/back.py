@@ -11,10 +11,10 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion, Taken, fetch
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, Served, shape
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import way_back
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry, Served, shape
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import FAILED
 
 

@@ -13,9 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.back import back, without_records
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.promotion import Promotion, Taken, verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, Served
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import way_back
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.release import runnable
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Served
 
 
 @dataclass(frozen=True)

@@ -7,8 +7,6 @@ The history in the cluster tells what runs. The records tell it only if the clus
 
 from __future__ import annotations
 
-import hashlib
-import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -17,31 +15,18 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, objects
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import deployments, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import FACTS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import copies, ledger, options, way_back
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Entry, Kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.parcel import Parcel
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Rejections
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Served, described, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.shared import state_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
-
-
-@dataclass(frozen=True)
-class Served:
-    """A version of a service. ``tag`` is empty if its score.yaml names the image. ``entry``: None if no description of it was kept."""
-
-    image: str
-    tag: str
-    entry: Entry | None = None
-
-    @property
-    def label(self) -> str:
-        return f"{self.tag} ({self.image.partition('@')[2][:19]})" if self.tag else self.image
 
 
 @dataclass
@@ -106,13 +91,7 @@ class ReleaseState:
             written = versions(self.present)
             found = {name: self._recorded(name, written.get(name)) for name in sorted({*listed, *written})}
             return {name: each for name, each in found.items() if each}
-        running = versions(self.wanted).items()
-        return {name: Served(each.image, each.tag, self.entry(name, each.image, each.tag, shape(self.wanted, name))) for name, each in running}
-
-    def entry(self, service: str, image: str, tag: str, shaped: str = "") -> Entry | None:
-        """Return the newest entry of an image, among those with this shape. Two versions may differ only in files that give no manifests."""
-        entries = [each for each in reversed(self.kept.entries) if (each.service, each.image) == (service, image) and shaped in ("", each.shape)]
-        return min(entries, key=lambda each: each.tag != tag, default=None)
+        return versions(self.wanted, self.kept.entries)
 
     def parcel(self, served: Served) -> Parcel | None:
         """Return the description of a service as it is attached to its image; None if it was not kept."""
@@ -130,7 +109,7 @@ class ReleaseState:
         if record is None:
             return written
         after = record.statement.predicate["after"]
-        return Served(str(after["reference"]), str(after["version"]), self.entry(name, str(after["reference"]), str(after["version"])))
+        return described(name, Served(str(after["reference"]), str(after["version"])), self.kept.entries)
 
     # -- promotions
 
@@ -172,24 +151,6 @@ class ReleaseState:
         return any(fact.type == "promoted" and fact.environment == self.environment for each in found for fact in each.facts)
 
 
-def versions(manifests: Iterable[Object]) -> dict[str, Served]:
-    """Return the version of each service in a release. The first container is the service."""
-    return {
-        name: Served(each["spec"]["template"]["spec"]["containers"][0]["image"], labels.of(each).get(labels.VERSION, ""))
-        for name, each in deployments(manifests).items()
-    }
-
-
 def built_images(manifests: Iterable[Object]) -> dict[str, str]:
     """Return the images of the services that have versions."""
     return {name: each.image for name, each in versions(manifests).items() if each.tag}
-
-
-def shape(manifests: Iterable[Object], service: str) -> str:
-    """Hash the objects of a service, without what replicas, flags, callers and versions of secrets change. A ConfigMap's name has a hash of its content."""
-    found = []
-    for each in (one for one in manifests if service_of(one) == service and one["kind"] != "PodDisruptionBudget"):
-        kind, spec = each["kind"], each.get("spec", {})
-        content = spec["template"]["spec"] if kind in ("Deployment", "Job") else {**spec, "minReplicas": 0, "ingress": []}
-        found.append(json.dumps([kind, "" if kind == "Job" else each["metadata"]["name"], content], sort_keys=True))
-    return hashlib.sha256("\n".join(sorted(found)).encode()).hexdigest()[:32]

@@ -40,7 +40,7 @@ def serving_admit(params: dict[str, Any], check_mode: bool, progress: Progress, 
     if params.get("settle"):
         return Admitted(listing.settle(), listing.warnings)
     admission = Admission(state, now, started, check_mode, listing)
-    if params["revision"]:
+    if params["revision"] or (params["revision"] == "" and not (params["definitions"] or params["images"])):
         return admission.rollback(params["revision"])
     if not params["definitions"]:
         return admission.built(params["images"])

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -12,12 +12,14 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Release, short
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import ledger, released
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Verified
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
 RUNS = ("deployed", "promoted")
 
@@ -47,6 +49,7 @@ class Environment:
     """State of an environment. ``unknown``: why the running releases are unknown; empty if they are known.
 
     ``wanted``: by service, the digest that the cluster should run; None if the cluster was not queried.
+    ``tags``: the names of those versions. ``revisions``: the history of its release.
     """
 
     name: str
@@ -56,6 +59,8 @@ class Environment:
     created: str = ""
     unknown: str = ""
     services: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    tags: Mapping[str, str] = field(default_factory=dict)
+    revisions: Sequence[history.Revision] = ()
 
 
 def look(source: Source, trust: Trust) -> Environment:
@@ -70,11 +75,14 @@ def look(source: Source, trust: Trust) -> Environment:
         if source.elsewhere and not source.kubeconfig.exists():
             raise NotFound(f"{source.kubeconfig} does not exist: write it with playbooks/access.yml for {source.name}, or name no kubeconfig for {source.name}")
         found = running.read({"kubeconfig": str(source.kubeconfig), "name": source.namespace, "namespace": source.namespace})
+        name = source.namespace
+        revisions = history.read(Client.open(source.kubeconfig), name, name) if found.revisions else []
     except SlipwayError as error:
         return Environment(source.name, records, unknown=unknown or error.message)
     created = next((str(one["created"]) for one in found.revisions if one["revision"] == found.revision), "")
     wanted = {name: str(service["digest"]) for name, service in found.services.items()}
-    return Environment(source.name, records, found.revision, wanted, created, unknown, found.services)
+    tags = {service: image["tag"] for service, image in found.images.items()}
+    return Environment(source.name, records, found.revision, wanted, created, unknown, found.services, tags, revisions)
 
 
 def release_of(environment: Environment, service: str, facts: Iterable[Fact]) -> Release | None:
@@ -82,6 +90,7 @@ def release_of(environment: Environment, service: str, facts: Iterable[Fact]) ->
 
     The digest comes from the cluster, else from the ledger, else from the newest statement. The time comes from ledger and statements together: the first
     of the latest uninterrupted entries for this digest. Without any entry it is the creation time of the cluster's release.
+    The name of the version comes from that release, because a plain rollback leaves no entry.
     """
     recorded = _recorded(environment.records, service)
     stated = sorted({*_stated(facts, environment.name)}.difference(recorded))
@@ -100,15 +109,22 @@ def release_of(environment: Environment, service: str, facts: Iterable[Fact]) ->
     since = row[-1][0] if row else environment.created
     if not since:
         return None
-    version = next((entry[2] for entry in row if entry[2]), "")
+    version = _serving(environment, service, digest) or next((entry[2] for entry in row if entry[2]), "")
     return Release(version or short(digest), digest, timestamps.parse(since))
 
 
 def stands(environment: Environment, service: str, version: str, digest: str) -> bool:
-    """Return whether the newest record of a service has this version and digest and the cluster, if it was queried, wants that digest."""
+    """Return whether the newest record of a service has this version and digest and the cluster, if it was queried, serves both."""
     recorded = _recorded(environment.records, service)
     wanted = digest if environment.wanted is None else environment.wanted.get(service, "")
-    return not environment.unknown and bool(recorded) and recorded[-1][1:] == (digest, version) and wanted == digest
+    serves = wanted == digest and _serving(environment, service, digest) in ("", version)
+    return not environment.unknown and bool(recorded) and recorded[-1][1:] == (digest, version) and serves
+
+
+def _serving(environment: Environment, service: str, digest: str) -> str:
+    """Return the version that the current revision has with this digest; empty if the history does not tell."""
+    found = released.History(environment.revisions).named(service, environment.records.records)
+    return found.version if found and found.digest == digest else ""
 
 
 def of_service(records: Verified, service: str) -> tuple[Fact, ...]:

@@ -14,42 +14,19 @@ import json
 import os
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files as _files
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Document, Store
 
 GROUP, INDEX = "services", "index"
 FORMAT = stored.Format("descriptions of services")
 _ENTRIES, _IMAGES = 30, 50  # of each service: more than the history has revisions, and the versions that a promotion may return to
-
-
-@dataclass(frozen=True)
-class Entry:
-    """A service as a run released it. ``description``: ``<hash>/<name of its score.yaml>``. ``item``: its settings in ``slipway_services``.
-
-    ``shape``: a hash of its manifests, since an image may be released with several descriptions. ``imported``: the images that it names by tag.
-    ``promoted``: the environment had received a promotion, or this is one. ``bypass``: ``{by, reason, expires}`` if it came from a checkout.
-    ``records``: the length of the ledger at that time. Newer entries have a higher ``order``. ``alias``: the tag that the run added to the image.
-    """
-
-    service: str
-    image: str
-    tag: str
-    description: str
-    shape: str
-    item: Mapping[str, Any] = field(default_factory=dict)
-    imported: Mapping[str, str] = field(default_factory=dict)
-    promoted: bool = field(default=False, compare=False)
-    bypass: Mapping[str, str] = field(default_factory=dict)
-    records: int = field(default=0, compare=False)
-    order: float = field(default=0.0, compare=False)
-    alias: str = ""
 
 
 @dataclass(frozen=True)
@@ -151,10 +128,9 @@ def put(state_dir: Path, documents: Mapping[str, bytes]) -> None:
         _files.write_if_different(state_dir / GROUP / f"{name}.json", documents[name])
 
 
-def bypasses(store: Store | None) -> dict[str, Mapping[str, str]]:
-    """Return ``{by, reason, expires}`` of each image that came from a checkout and was not promoted since."""
-    newest = {each.image: each.bypass for each in _entries(store.get(GROUP, INDEX) if store else None)}
-    return {image: bypass for image, bypass in newest.items() if bypass}
+def entries(store: Store) -> list[Entry]:
+    """Return the entries that the cluster has, oldest first."""
+    return _entries(store.get(GROUP, INDEX))
 
 
 def _entries(index: Document | None) -> list[Entry]:

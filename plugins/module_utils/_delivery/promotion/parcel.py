@@ -22,7 +22,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Description, Entry
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.kept import Description
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry
 
 FORMAT = stored.Format("attached description")
 TYPE = "application/vnd.slipway.description.v1+json"

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Finding, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -22,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.released import Release, Released
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.running import NO, UNKNOWN, YES, Intended, PodVerdict
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import Entry
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history, sleep_record
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import NAMESPACE, Store
@@ -29,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.docu
 _NEVER = "-"
 ASLEEP = sleep_record.ASLEEP
 UNJUDGED = "the policy has a mistake, so no signed record can be verified"
+ONLY_PROMOTED = "without its cluster, this is only the last promotion: the ledger does not hold a plain rollback"
 _MEANING = {YES: Verdict.GOOD, NO: Verdict.BAD, UNKNOWN: Verdict.UNKNOWN}
 
 
@@ -76,7 +78,10 @@ class Waiting:
 
 @dataclass(frozen=True)
 class Status:
-    """Status of an environment. ``unknown``: the error if something could not be read; otherwise empty. ``asleep``: since when it sleeps."""
+    """Status of an environment. ``unknown``: the error if something could not be read; otherwise empty. ``asleep``: since when it sleeps.
+
+    ``note``: says that the versions are only those of the ledger, if the cluster told nothing.
+    """
 
     environment: str
     unknown: str
@@ -85,6 +90,7 @@ class Status:
     waiting: tuple[Waiting, ...]
     releases: tuple[Release, ...] = ()
     asleep: str = ""
+    note: str = ""
 
 
 @dataclass(frozen=True)
@@ -120,8 +126,7 @@ class Told:
 @dataclass(frozen=True)
 class _Seen:
     pods: Sequence[Mapping[str, Any]] = ()
-    revisions: Sequence[history.Revision] = ()
-    bypasses: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    past: released.History = field(default_factory=released.History)
     cron: Sequence[jobs.Job] = ()
     sleep: sleep_record.Night = field(default_factory=sleep_record.Night)
 
@@ -157,6 +162,7 @@ def lines(result: Result) -> list[str]:
     head = ("environment", "service", "version", "digest", "since", "by", "as intended", "pods", "healthy")
     return [
         *table.lines(head, [(name, *_row(one)) for name, one in listed]),
+        *(f"{each.environment}: {each.note}" for each in result.environments if each.note),
         *(f"{each.environment} is {each.asleep}" for each in result.environments if each.asleep),
         *(f"{name}/{one.service}: {text}" for name, one in listed for text in _remarks(one)),
         *_further_tables(result.environments),
@@ -237,21 +243,22 @@ def _findings(status: Status, at: datetime) -> Iterator[Finding]:
 
 def _environment(source: Source, plans: Iterable[Path], trust: Trust, told: Told, now: datetime) -> Status:
     looked = environments.look(source, trust)
-    records, unknown, seen = looked.records.records, told.problem or looked.unknown, _Seen()
+    records, unknown, seen = looked.records.records, told.problem or looked.unknown, None
     if source.kubeconfig and source.kubeconfig.exists():
         try:
-            seen = _see(Client.open(source.kubeconfig), source, told, bool(records), now)
+            seen = _see(Client.open(source.kubeconfig), source, told, looked, now)
         except SlipwayError as error:
             unknown = unknown or error.message
-    found = _compare(looked, seen, told, unknown, now)
+    found = _compare(looked, seen or _Seen(), told, unknown, now)
+    found = replace(found, note=ONLY_PROMOTED) if records and seen is None else found
     done = {str(record.statement.predicate.get("plan")) for record in records}
     return replace(found, waiting=tuple(one for path in plans for one in _waiting(path, source.name, done)))
 
 
 def _compare(looked: Environment, seen: _Seen, told: Told, unknown: str, now: datetime) -> Status:
     """Compare what runs with what the records, the revisions and the commits intend."""
-    serving, coming = released.serving(seen.revisions), released.coming(seen.revisions)
-    intended, uncovered = released.intended(looked.records.records, serving, seen.bypasses)
+    serving, coming = seen.past.serving(), seen.past.coming()
+    intended, uncovered = seen.past.intended(looked.records.records)
     intended = {name: _committed(name, each) for name, each in told.committed.items()} | intended
     verdicts = running.judge(seen.pods, intended, {name: one.intended for name, one in coming.items()})
     services = []
@@ -259,16 +266,29 @@ def _compare(looked: Environment, seen: _Seen, told: Told, unknown: str, now: da
         pods = [pod for pod in verdicts if pod.service == name]
         service = _service(name, intended.get(name), coming.get(name), looked, pods, unknown)
         if name in uncovered and not unknown:
-            service = replace(service, as_intended=NO, reason=f"revision {serving[name].number} released {service.digest}, which no record or bypass covers")
+            what = f"revision {serving[name].number} released {service.version} with {service.digest}"
+            service = replace(service, as_intended=NO, reason=f"{what}, which no record or bypass covers")
+        if service.as_intended != NO and (other := _other_version(service, looked, seen.past, name in serving)):
+            why = f"the cluster wants {other}, which has the image of {service.version}"
+            service = replace(service, as_intended=NO, reason=why)
         if (flagger := looked.services.get(name, {}).get("flagger", {})).get("reason") and not unknown:
             service = replace(service, as_intended=NO, reason=flagger["reason"])
         service = _with_health(service, looked.services.get(name), seen, now)
-        bypass = seen.bypasses.get(serving[name].image, {}) if name in serving else {}
+        bypass = seen.past.bypass(name) if looked.records.records else {}
         service = replace(service, bypass=dict(bypass), rollout=_rollout(name, coming.get(name), told))
         services.append(_with_processes(service, looked.services.get(name, {}), [job for job in seen.cron if job.service == name]))
     of_nobody = tuple(pod for pod in verdicts if all(pod.service != one.service for one in services))
-    releases = released.releases(seen.revisions)
-    return Status(looked.name, unknown, tuple(services), of_nobody, (), releases, seen.sleep.told)
+    return Status(looked.name, unknown, tuple(services), of_nobody, (), seen.past.releases(), seen.sleep.told)
+
+
+def _other_version(service: Service, looked: Environment, past: released.History, is_released: bool) -> str:
+    """Return the version of the same image that an interrupted release or a reverted commit has left instead."""
+    name, tag = service.service, looked.tags.get(service.service, "")
+    if tag in ("", service.version) or (looked.wanted or {}).get(name) != service.digest:
+        return ""
+    if is_released:
+        return "" if past.is_due(name, tag) else tag
+    return tag if any((each.service, each.release["version"]) == (name, tag) for each in looked.records.records) else ""
 
 
 def _with_health(service: Service, live: Mapping[str, Any] | None, seen: _Seen, now: datetime) -> Service:
@@ -289,16 +309,26 @@ def _committed(service: str, commit: Mapping[str, Any]) -> Intended:
     return Intended(service, commit["version"], digest, since, "", frozenset([digest]), running.containers_of(commit["template"]), commit["author"])
 
 
-def _see(client: Client, source: Source, told: Told, promoted: bool, now: datetime) -> _Seen:
+def _see(client: Client, source: Source, told: Told, looked: Environment, now: datetime) -> _Seen:
     """A cluster that pulls its state has no history, or one that ended when it began to pull."""
-    revisions = [] if told.pulls else history.read(client, source.namespace, source.namespace)
+    revisions = [] if told.pulls else looked.revisions or history.read(client, source.namespace, source.namespace)
     store = Store(client, told.store_namespace, source.name)
-    bypasses = kept.bypasses(store) if promoted and revisions else {}
+    past = released.History(revisions, _described(store, bool(looked.records.records)) if revisions else ())
     # A run of a job or of a one-off command ends with the version that it began with, and its failure is no crash of the service.
     pods = [pod for pod in running.living(client.find(POD, source.namespace)) if not _is_run(pod)]
     # Those who may only read the services' namespace can still see an environment that is awake.
     sleeps = client.get(DEPLOYMENT, source.namespace, sleep_record.MARKER)
-    return _Seen(pods, revisions, bypasses, jobs.read(client, source.namespace, now), sleep_record.read(store if sleeps else None))
+    return _Seen(pods, past, jobs.read(client, source.namespace, now), sleep_record.read(store if sleeps else None))
+
+
+def _described(store: Store, promoted: bool) -> list[Entry]:
+    """Without promotions, no verdict depends on the descriptions, so they may be unreadable."""
+    try:
+        return kept.entries(store)
+    except (Conflict, Denied):
+        if promoted:
+            raise
+        return []
 
 
 def _is_run(pod: Mapping[str, Any]) -> bool:

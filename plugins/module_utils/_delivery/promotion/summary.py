@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object, pod_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.sent import Pair
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
 
 WIDTH = 120
 _OF_CONTENT = re.compile(r"-[0-9a-f]{8,}\Z")
@@ -73,8 +74,7 @@ def some(items: Sequence[str], between: str = ", ", width: int = WIDTH) -> str:
 
 def versions_before(pairs: Iterable[Pair]) -> dict[str, str]:
     """Return the version of each changed service in the last release."""
-    found = parts.deployments(pair.old for pair in pairs if pair.old)
-    return {name: str(labels.of(each).get(labels.VERSION, "")) for name, each in found.items()}
+    return {name: each.tag for name, each in versions(pair.old for pair in pairs if pair.old).items()}
 
 
 def _either(pair: Pair) -> Object:

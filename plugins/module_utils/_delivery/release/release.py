@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound, NotReady, SlipwayError, Unreachable
@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover, provided
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover, provided, served
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
@@ -41,10 +41,14 @@ class Request:
 
 @dataclass(frozen=True)
 class Result(engine.Result):
-    """``revision``: the one that serves now (or would, in check mode). ``restores``: the revision whose manifests it restored, 0 if none."""
+    """``revision``: the one that serves now (or would, in check mode). ``restores``: the revision whose manifests it restored, 0 if none.
+
+    ``summary``: the last lines of a rollback, or of a look at rollouts.
+    """
 
     revision: int = 0
     restores: int = 0
+    summary: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -77,16 +81,32 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
     done, number, fresh = _serve(client, replace(request, apply=wanted), revisions, back, beside or Beside(), progress)
     if fresh and not wanted.check and any(entry["action"] == "kept" for entry in delivered.objects):  # the revision that needed a Secret may be too old now
         delivered = cutover.joined(delivered, deliver(client, request, progress))
+    seconds = round(client.clock() - started, 2)
     return Result(
         objects=[*delivered.objects, *(_created(entry, wanted.namespace) if made else entry for entry in done.objects)],
         requests=client.requests - sent,
-        seconds=round(client.clock() - started, 2),
+        seconds=seconds,
         workloads=done.workloads,
         diff=[*delivered.diff, *done.diff],
         revision=number,
         restores=back.origin if back and fresh else 0,
+        summary=_summary(wanted, revisions, back, number, seconds) if back else [],
         warnings=[*(f"{each}; this run replaces what it left" for each in history.unfinished(revisions)), *done.warnings],
     )
+
+
+def _summary(request: plan.Request, past: Sequence[Revision], back: Revision, number: int, seconds: float) -> list[str]:
+    """Say which revision and versions serve after a rollback, or would."""
+    now = history.current(past)
+    versions = served.lines(now.manifests if now else (), back.manifests, request.check)
+    if not request.check:
+        return [f"{request.name} serves revision {number}, after {seconds} s", *versions]
+    ended = [f"release {each.number} has not ended, and would be given up" for each in history.pending(past)]
+    if now and number == now.number:
+        head = f"would {'return to' if ended else 'stay at'} revision {number}"
+    else:
+        head = f"would return to revision {back.number}, as the new revision {number}"
+    return [*ended, f"{request.name} {head}", *versions]
 
 
 def _serve(
@@ -101,7 +121,7 @@ def _serve(
     applied = replace(wanted, manifests=tuple(beside.admit(revisions, beside.rollouts, changes, runnable(wanted.manifests, back))), change=change)
     number = now.number if now else max((r.number for r in revisions), default=0)
     if wanted.check:
-        return cutover.apply(client, applied, progress), number + fresh, fresh
+        return cutover.apply(client, applied, progress), history.next_number(revisions) if fresh else number, fresh
     if not fresh:
         # A rollout ends only after its users have returned. Until then, a repeated rollback means the same revision.
         history.interrupt(*place, revisions, {r.number for r in history.rollouts(revisions)})

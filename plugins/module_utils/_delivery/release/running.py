@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.appl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, FLUX_OWNER, POD, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import version_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 
 
@@ -78,8 +79,8 @@ def services(deployments: Iterable[Object], pods: Iterable[Object]) -> dict[str,
 
 def images(deployments: Iterable[Object]) -> dict[str, dict[str, str]]:
     """Return the images for a release that keeps these versions. A Deployment without a version is left out, because its score.yaml names the image."""
-    versions = {d["metadata"]["name"]: (_container(d)["image"], labels.of(d).get(labels.VERSION)) for d in deployments}
-    return {name: {"reference": image, "tag": version} for name, (image, version) in versions.items() if version}
+    versions = {d["metadata"]["name"]: version_of(d) for d in deployments}
+    return {name: {"reference": each.image, "tag": each.tag} for name, each in versions.items() if each.tag}
 
 
 def _container(deployment: Object) -> Object:

@@ -46,7 +46,9 @@ def k8s_apply(params: Mapping[str, Any], check: bool, progress: Progress) -> Res
 def release(params: Mapping[str, Any], check: bool, progress: Progress) -> releases.Result:
     params = plain(dict(params), "options")
     request = release_request(params, check)
-    if check and not Path(params["kubeconfig"]).exists():
+    if params.get("revision") == "" and not request.apply.manifests:  # a release of nothing would remove every service
+        raise InvalidInput("revision is '': write previous, or the number of a revision to go back to")
+    if check and not request.revision and not Path(params["kubeconfig"]).exists():
         return releases.nothing(request)
     with releases.advising(params.get("way_back")):
         return releases.release(Client.open(params["kubeconfig"]), request, progress)

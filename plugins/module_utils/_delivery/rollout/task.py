@@ -32,6 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.release
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import begin, others, queries, sticky
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import changed_services, image_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.forecast import forecast
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.records import Records
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.run import Outcome, Rollout, World
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.shared import Shared
@@ -101,10 +102,20 @@ def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resu
         return replace(_plain(released or _standing(client, revisions, check)), left=left)
     shared = [Shared(*place, number) for number in sorted(numbers, reverse=True)]
     ways = [Rollout(world, request.apply, each) for each in shared]
+    if check:
+        return replace(_foretold(world, ways, shared, params["word"]), left=left)
     first = Outcome([released], warnings=released.warnings) if released else Outcome([])
-    outcomes = [way.stand() for way in ways] if check else _go_on(client, ways, shared, params)
+    outcomes = _go_on(client, ways, shared, params)
     done = _result(client, [first, *outcomes], max(each.serving for each in shared), decided=bool(params["word"]))
     return replace(done, left=left)
+
+
+def _foretold(world: World, ways: Sequence[Rollout], shared: Sequence[Shared], word: str | None) -> Result:
+    """Return where the rollouts stand, and what a run would do."""
+    ends = [forecast(each, word or "", world.refusals) for each in shared]
+    summary = [line for each in ends for line in each.lines]
+    outcomes, revision = [way.stand() for way in ways], max(each.revision for each in ends)
+    return replace(_result(world.cluster.client, outcomes, revision, decided=bool(word)), summary=summary)
 
 
 def _request(params: Mapping[str, Any], check: bool) -> releases.Request:
@@ -121,7 +132,10 @@ def _standing(client: Client, revisions: Sequence[Revision], check: bool) -> rel
     step = " or is still running, and may serve users: wait for it," if check else ", and may serve users:"
     advice = f"{step} repeat it, or end it with playbooks/rollback.yml"
     open_ends = [f"{each}{advice}" for each in history.unfinished(revisions)]
-    return releases.Result([], client.requests, 0.0, revision=now.number if now else 0, warnings=open_ends)
+    number = now.number if now else 0
+    stays = f", and revision {number} would stay" if now else ""
+    summary = [f"no rollout waits, so nothing would change{stays}"] if check else []
+    return releases.Result([], client.requests, 0.0, revision=number, warnings=open_ends, summary=summary)
 
 
 def _preview(client: Client, request: releases.Request, revisions: Sequence[Revision], params: Mapping[str, Any], progress: Progress) -> Result:

@@ -15,6 +15,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import re
 from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass, replace
 
@@ -160,8 +161,15 @@ def chosen(revisions: Sequence[Revision], wanted: str) -> Revision:
         return before[-1]
     match = next((r for r in good if str(r.number) == wanted), None)
     if match is None:
-        raise InvalidInput(f"revision {wanted} is not available to go back to; choose one of {known}, or previous")
+        raise InvalidInput(_refusal(wanted, known))
     return match
+
+
+def _refusal(wanted: str, known: str) -> str:
+    if re.fullmatch(r"0|[1-9][0-9]*", wanted):
+        return f"revision {wanted} is not available to go back to; choose one of {known}, or previous"
+    version = f"; for a version, write: rollback {wanted}" if re.fullmatch(r"v\d[\w.-]*", wanted) else ""
+    return f"revision is {wanted!r}: write previous, or the number of a revision to go back to ({known}){version}"
 
 
 def begin(
@@ -182,7 +190,7 @@ def begin(
     interrupt(client, namespace, name, revisions, {r.number for r in beside})
     changes = changes_to(revisions, manifests, beside)
     own = parts.take(standing(revisions, ()), manifests, changes)
-    revision = Revision(_next(revisions), PENDING, digest_of(own), own, restores, rollout=rollout, author=author[:_LONGEST], changes=changes)
+    revision = Revision(next_number(revisions), PENDING, digest_of(own), own, restores, rollout=rollout, author=author[:_LONGEST], changes=changes)
     return _create(client, namespace, name, revision)
 
 
@@ -198,12 +206,12 @@ def follow(client: Client, namespace: str, name: str, earlier: Revision, later: 
         raise Conflict(f"another run has just changed the rollout of release {earlier.number}, so nothing was released: run this again")
     revisions = read(client, namespace, name)
     changes = later.changes - changes_of(r for r in pending(revisions) if r.number > earlier.number)
-    own, number = parts.take(standing(revisions, ()), later.manifests, changes), _next(revisions)
+    own, number = parts.take(standing(revisions, ()), later.manifests, changes), next_number(revisions)
     mark(client, namespace, name, earlier, MERGED, f"goes on as revision {number}")
     return _create(client, namespace, name, replace(later, number=number, digest=digest_of(own), manifests=own, changes=changes)).number
 
 
-def _next(revisions: Sequence[Revision]) -> int:
+def next_number(revisions: Sequence[Revision]) -> int:
     return max((r.number for r in revisions), default=0) + 1
 
 
@@ -283,7 +291,7 @@ def finish(client: Client, namespace: str, name: str, revision: Revision) -> int
         client.merge(SECRET, namespace, _name(name, other.number), {"metadata": {"annotations": {_CHANGES: _listed(other.changes - revision.changes)}}})
     serving, now, manifests = replace(revision, status=DEPLOYED), current(revisions), standing(revisions, [revision])
     if now and (now.number > revision.number or parts.changed(manifests, revision.manifests)):
-        serving = _create(client, namespace, name, replace(serving, number=_next(revisions), digest=digest_of(manifests), manifests=manifests))
+        serving = _create(client, namespace, name, replace(serving, number=next_number(revisions), digest=digest_of(manifests), manifests=manifests))
         mark(client, namespace, name, revision, MERGED, f"serves as revision {serving.number}")
     else:
         mark(client, namespace, name, revision, DEPLOYED)

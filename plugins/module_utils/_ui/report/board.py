@@ -87,6 +87,8 @@ def _notes(status: Status, environments: Sequence[Status]) -> Iterator[Note]:
     for each in environments:
         if not each["services"]:
             yield Note(each["environment"], each["unknown"] or "no service is recorded")
+        if each.get("note"):
+            yield Note(each["environment"], each["note"])
         for pod in each["pods_of_nobody"]:
             yield Note(each["environment"], f"pod {pod['namespace']}/{pod['pod']}: {pod['reason']}")
     if status["missing_policy"]:

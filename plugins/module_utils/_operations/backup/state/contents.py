@@ -13,8 +13,8 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RELEASE, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results

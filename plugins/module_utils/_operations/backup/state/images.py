@@ -14,8 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Registries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Keychain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import CARRY, CHANGED, FAILED, REQUIRE, Image, Promoted, Request
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import ensure as repositories

@@ -15,9 +15,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.choose import Chosen, as_released
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, versions
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments, notes
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.notes import Plan

@@ -11,6 +11,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept, parcel
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import task
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -18,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.resu
 from support import actions, kube_api, score
 from support import prod as stand_in
 from support.playbooks import ansible_playbook
+from support.rollout import SCORE, Stopped, Town, Users
 
 pytestmark = pytest.mark.slow
 
@@ -60,6 +62,9 @@ class Place:
     def release(self, scope, services, images, imported):
         rendered = score.render(services, images=images, imported=imported, bindings=[], secrets=[])
         self.module("serving_admit", store=self.store, scope=scope, services=services, definitions=rendered.definitions, imported=imported)
+        return self.apply(rendered)
+
+    def apply(self, rendered):
         return self.module("release", kubeconfig=self.store["kubeconfig"], name="hello", namespace="hello", definitions=rendered.definitions)["changed"]
 
     def site(self):
@@ -80,7 +85,7 @@ class Place:
         planned = self.module("promotion_plan", **given)
         if planned["outcome"] != "allow":
             raise Refused("; ".join(each["reason"] for each in planned["plan"]["verdicts"] if each["outcome"] != "allow"))
-        if only_plan:
+        if only_plan or planned["stands"]:
             return planned
         self.module("image_promote", images=list(planned["images"]), ca_file=self.world.ca_file)
         pinned = {name: f"{self.to}/redis@{digest}" for name, digest in (self.world.lock | found["pinned"]).items()}
@@ -391,6 +396,162 @@ def test_a_rollback_gives_the_state_after_its_version(world, stage, seed):
             version = chance.choice(sorted(states))
             stage.promote(version, back=True)
             assert stage.runs() == states[version], version
+
+
+# -- the version that serves
+
+
+class Nodes(Town):
+    """Its pods tell their image. ``broken``: the number of a description whose pods don't get ready, or with ``kills``, whose run is killed."""
+
+    broken, kills = 0, False
+
+    def _control(self, api, path, live):
+        super()._control(api, path, live)
+        if live["kind"] == "Deployment":
+            (web,) = live["spec"]["template"]["spec"]["containers"]
+            api.objects[f"/api/v1/namespaces/hello/pods/{live['metadata']['name']}-1"]["status"]["containerStatuses"][0]["imageID"] = web["image"]
+            if web["args"] == [str(self.broken)]:
+                live["status"], self.left = {}, 0 if self.kills else None
+
+
+class Street(Place):
+    """A first environment with users. The number in the arguments of its pods tells from outside which description serves."""
+
+    def __init__(self, world, monkeypatch):
+        super().__init__(world, "prod", world.kube)
+        self.town, self.word = Nodes(world.kube, self.folder), "full"
+        self.at = {"kubeconfig": self.store["kubeconfig"], "name": "hello", "namespace": "hello"}
+        monkeypatch.setattr(task.Client, "open", lambda _kubeconfig: self.town.client())
+        monkeypatch.setattr(task, "_world", lambda client, *_: self.town.world(client))
+
+    def apply(self, rendered):
+        strategies = [] if self.word == "full" else rendered.strategies
+        given = {"definitions": rendered.definitions, "strategies": strategies, "patience": 300 if self.word == "watch" else 0}
+        done = self.module("rollout", **self.at, **given, timeout=5)
+        if done["waits"]:
+            raise Refused("the rollout goes on")
+        return done["changed"]
+
+    def offer(self, version, image, description, word="full", **options):
+        self.world.edit(image)
+        (self.world.folder / "code/shop/score.yaml").write_text(SCORE.replace("image: .", f"image: .\n    args: ['{description}']"))
+        for path in ("config/n", "observability/own.rules.yml"):
+            (self.world.folder / "code/shop" / path).unlink()
+        self.word = word
+        try:
+            return self.promote(version, f"build-{image}", **options)
+        finally:
+            self.word, self.town.left, self.town.broken, self.town.users = "full", None, 0, Users()
+
+    def status(self, cluster=True):
+        if "shop-next" not in self.pods():  # no controller removes the pods of a Deployment
+            self.kube.objects.pop("/api/v1/namespaces/hello/pods/shop-next-1", None)
+        here = {"name": "prod", "ledger": self.ledger} | ({"kubeconfig": self.store["kubeconfig"], "namespace": "hello"} if cluster else {})
+        return self.module("promotion_status", environments=[here], policy=self.policy, store=self.store)["environments"][0]
+
+    def all_name(self, version, image, description):
+        assert self.runs()["shop"] == (image, description)
+        (shown,) = self.status()["services"]
+        assert (shown["version"], shown["as_intended"]) == (version, "yes"), shown["reason"]
+        assert f"keeps shop {version} " in self.choose(self.scope)[0]["notes"][0]
+        assert not self.site()
+        verdicts = self.offer("v99.0.0-rc.1", image, 99, only_plan=True)["plan"]["verdicts"]
+        assert f"v99.0.0-rc.1 is a release candidate after {version}" in [each["reason"] for each in verdicts]
+
+
+@pytest.fixture
+def street(world, monkeypatch):
+    return Street(world, monkeypatch)
+
+
+WAYS = ("previous", "previous", "revision", "version", "fails", "aborted", "bad canary")
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_all_name_the_version_that_serves_after_every_way_back(street, seed):
+    """Versions draw from two images and three descriptions, so many share one or both."""
+    chance, known, served = random.Random(seed), {}, {}
+
+    def new(differs=False):
+        now = street.runs().get("shop", (0, 0))[1]
+        version = f"v{len(known) + 1}.0.0-rc.1"
+        known[version] = chance.randint(1, 2), chance.choice([each for each in (1, 2, 3) if not differs or each != now])
+        return version
+
+    def arrived(version):
+        releases = street.status()["releases"]
+        now = next(each for each in releases if each["status"] == "deployed")
+        if now["revision"] not in served:
+            assert (f"shop {version}" in now["change"]) == (version != served.get(max(served, default=0))), now
+        assert served.setdefault(now["revision"], version) == version
+        street.all_name(version, *known[version])
+
+    def go_back(revision):
+        said = street.module("release", check_mode=True, **street.at, revision=revision)
+        done = street.module("release", **street.at, revision=revision)
+        version = served[done["restores"] or done["revision"]]
+        assert (said["revision"], said["summary"][-1].partition(":")[0]) == (done["revision"], f"shop would serve {version}")
+        assert all("would" in line for line in said["summary"])
+        return version
+
+    for way in ("", *chance.sample(WAYS, len(WAYS))):
+        if way in ("", "previous") or chance.random() < 0.3:
+            street.offer(version := new(), *known[version])
+            arrived(version)
+        version = served[max(served)]
+        if way in ("previous", "revision"):
+            version = go_back(way if way == "previous" else str(chance.choice(list(served)[-9:])))
+        elif way == "version":
+            street.promote(version := chance.choice(sorted(set(served.values()))), back=True)
+        elif way:
+            bad = new(differs=True)
+            street.town.broken, street.town.users = known[bad][1] if way == "fails" else 0, Users(failed=0.5 if way == "bad canary" else 0)
+            with pytest.raises(Refused, match={"fails": "was restored", "aborted": "goes on", "bad canary": "was rolled back"}[way]):
+                street.offer(bad, *known[bad], word={"fails": "full", "aborted": "begin", "bad canary": "watch"}[way])
+            if way == "aborted":
+                assert (street.status()["services"][0]["version"], street.status()["services"][0]["rollout"]["version"]) == (version, bad)
+                street.module("rollout", **street.at, word="abort")
+            assert [street.status()["releases"][0][key] for key in ("status", "change")] == ["failed", f"shop {bad}"]
+        arrived(version)
+
+
+def test_a_second_rollback_and_the_gates_follow_versions_of_one_image(street):
+    for number in (1, 2, 3):
+        street.offer(f"v{number}.0.0-rc.1", 1, number)
+    for number in (2, 1):
+        street.module("release", **street.at, revision="previous")
+        street.all_name(f"v{number}.0.0-rc.1", 1, number)
+    alone = street.status(cluster=False)
+    assert (alone["services"][0]["version"], "only the last promotion" in alone["note"], street.status()["note"]) == ("v3.0.0-rc.1", True, "")
+    assert not street.offer("v3.0.0-rc.1", 1, 3, only_plan=True)["stands"]
+    with pytest.raises(Refused, match=r"older than the running v1\.0\.0-rc\.1"):
+        street.offer("v0.9.0-rc.1", 2, 1)
+    street.offer("v1.0.1-rc.1", 1, 4)
+    street.lose_descriptions()  # as in the history of an earlier release of Slipway
+    street.module("release", **street.at, revision="2")
+    assert [street.status()["services"][0][key] for key in ("version", "as_intended")] == ["v2.0.0-rc.1", "yes"]
+
+
+def test_the_history_tells_another_description_from_other_settings(world, street):
+    street.offer("v1.0.0-rc.1", 1, 1)
+    street.offer("v1.0.0-rc.1", 1, 2)
+    world.items["shop"]["replicas"] = 5
+    street.site()
+    street.module("release", **street.at, revision="1")
+    changes = ["shop v1.0.0-rc.1", "shop v1.0.0-rc.1 with another description", "settings", "back to revision 1, shop v1.0.0-rc.1 with another description"]
+    assert [each["change"] for each in reversed(street.status()["releases"])] == changes
+
+
+def test_an_interrupted_release_of_the_same_image_is_not_as_intended(street):
+    street.offer("v1.0.0-rc.1", 1, 1)
+    street.town.broken, street.town.kills = 2, True
+    with pytest.raises(Stopped):
+        street.offer("v2.0.0-rc.1", 1, 2)
+    assert street.status()["services"][0]["reason"] == "the cluster wants v2.0.0-rc.1, which has the image of v1.0.0-rc.1"
+    assert street.module("release", check_mode=True, **street.at, revision="previous")["summary"][1] == "hello would return to revision 1"
+    street.module("release", **street.at, revision="previous")
+    street.all_name("v1.0.0-rc.1", 1, 1)
 
 
 # -- whole playbooks

@@ -8,8 +8,10 @@ from functools import partial
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.released import History
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from support import kube_api, registry, score, signing
 from support.rollout import SCORE, Town
@@ -56,6 +58,10 @@ def test_a_fresh_clone_keeps_what_was_promoted_and_applies_the_inventory(promote
 
 @pytest.mark.slow
 def test_a_checkout_needs_a_bypass_that_the_policy_accepts(promoted):
+    def bypass():
+        store = Store.of(promoted.store)
+        return History(history.read(store.client, "hello", "hello"), kept.entries(store)).bypass("shop")
+
     promoted.bypass(by="ci")
     promoted.bypass(by="eve")
     promoted.bypass(gates=["soak"])
@@ -70,9 +76,9 @@ def test_a_checkout_needs_a_bypass_that_the_policy_accepts(promoted):
     promoted.policy()
     promoted.site("checkout")
     promoted.site()
-    assert (promoted.runs("shop"), kept.bypasses(Store.of(promoted.store))[promoted.image("shop", 3)]["by"]) == (3, "ada")
+    assert (promoted.runs("shop"), bypass()["by"]) == (3, "ada")
     promoted.promote()
-    assert kept.bypasses(Store.of(promoted.store)) == {}
+    assert bypass() == {}
 
 
 @pytest.mark.slow

@@ -143,6 +143,7 @@ def test_a_cluster_that_does_not_answer_is_unknown_and_hides_no_other(tmp_path: 
     assert (result.as_intended, [one.environment for one in result.environments]) == ("unknown", ["prod", "stage"])
     assert "no answer" in result.environments[0].unknown
     assert result.environments[0].services[0].version == "v1.4.0"
+    assert ["only the last promotion" in text for text in both(result)] == [True, True]
 
 
 def test_without_a_policy_it_shows_what_runs_and_that_no_gate_is_set(api: KubeApi, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -256,6 +257,14 @@ def test_in_a_promoted_environment_a_rollback_is_intended_and_an_image_without_a
     result = show(api, tmp_path)
     assert result.as_intended == "yes"
     assert all(words in text for text in both(result) for words in ("bypass by ada", "the registry is down"))
+
+
+def test_a_cluster_that_pulls_an_earlier_version_of_the_same_image_is_not_as_intended(api: KubeApi, tmp_path: Path) -> None:
+    for number in (1, 2):
+        record(tmp_path / "ledger.jsonl", f"sha256:{number}", GOOD, f"v{number}.0.0")
+    for tag, verdict in (("v2.0.0", "yes"), ("v1.0.0", "no")):
+        api.objects["/apis/apps/v1/namespaces/hello/deployments/hello"]["metadata"]["labels"]["app.kubernetes.io/version"] = tag
+        assert show(api, tmp_path, pulls=True).as_intended == verdict
 
 
 def test_a_paused_rollout_is_shown_and_its_pods_are_intended(api: KubeApi, tmp_path: Path) -> None:

@@ -280,6 +280,16 @@ def test_nobody_goes_back_to_a_part_of_a_release(api: KubeApi, client: Client) -
         go(client, revision="1")
 
 
+@pytest.mark.parametrize("typed", ["01", "1.0", " 1", "-1", "1h", "last", "Previous", "v1.0.0", "\u0661"])
+def test_no_text_becomes_a_revision(client: Client, typed: str) -> None:
+    go(client, NAMESPACE, config_map("one"))
+    go(client, NAMESPACE, config_map("two"))
+    with pytest.raises(InvalidInput) as caught:
+        go(client, revision=typed)
+    assert caught.value.message.startswith(f"revision is {typed!r}: write previous, or the number of a revision to go back to (1)")
+    assert statuses(client) == {1: "superseded", 2: "deployed"}
+
+
 def config_map(value: str) -> dict[str, Any]:
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "flags"}, "data": {"flags.json": value}}
 

@@ -79,6 +79,25 @@ def test_a_good_version_gets_more_users_step_by_step(town, go, tmp_path):
     assert not go(version(tmp_path, "2")).changed
 
 
+@pytest.mark.parametrize(
+    ("word", "revision", "said"),
+    [
+        ("abort", 1, ["would return to revision 1", f"shop would serve 1: localhost:5001/shop@sha256:{'1' * 64}"]),
+        ("full", 2, ["revision 2 would end", f"shop would serve 2: localhost:5001/shop@sha256:{'2' * 64}"]),
+        ("pause", 2, ["revision 2 would pause", "shop 2 would keep 5 % of its users"]),
+        ("resume", 2, ["revision 2 would go on", "shop 2 would go on from 5 % of its users"]),
+    ],
+)
+def test_a_check_names_the_result_of_a_decision_and_stores_none(town, go, tmp_path, word, revision, said):
+    go(version(tmp_path, "1"))
+    go(version(tmp_path, "2"), patience=0)
+    before = state(town), history.read(town.client(), "hello", "hello")
+    checked = go(word=word, check=True)
+    assert [wanted in line for wanted, line in zip(said, checked.summary, strict=True)] == [True, True], checked.summary
+    assert (state(town), history.read(town.client(), "hello", "hello")) == before
+    assert checked.revision == go(word=word, patience=0).revision == revision
+
+
 def test_a_run_sends_requests_if_there_are_no_users(town, go, tmp_path):
     loaded = SCORE.replace("requests: 100", "requests: 100, load: 30")
     go(version(tmp_path, "1", loaded))

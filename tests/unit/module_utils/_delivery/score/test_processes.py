@@ -14,8 +14,8 @@ import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import pod_of
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import shape, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import measure
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import Share, compose
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import processes

@@ -21,8 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import Delivery, SecretSpec
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import shape
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import kept
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import shape
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, documents, history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
