@@ -23,6 +23,7 @@
       namespace: "{{ slipway_namespace }}"
       revision: "{{ __slipway_revision }}"
       author: "{{ requester | default(__slipway_user) }}"
+      migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
   pre_tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml

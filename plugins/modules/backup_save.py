@@ -27,6 +27,12 @@ options:
       - Without a pending migration, it does nothing.
     type: list
     elements: dict
+  migrate_again:
+    description: With O(release), the services whose migration runs, also if it has completed before.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
 extends_documentation_fragment: [slipway.platform.site, slipway.platform.site.parts, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:

@@ -30,6 +30,12 @@ options:
     description: File with the login for the image's registry. Empty if the nodes pull with their own permissions.
     type: str
     default: ""
+  namespaces:
+    description: Namespaces of the services that use the server. Their migrations run again, as do those of each namespace that the server admits.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
 extends_documentation_fragment: [slipway.platform.controller, slipway.platform.backups, slipway.platform.step]
 attributes:
   check_mode:

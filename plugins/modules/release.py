@@ -17,6 +17,8 @@ description:
   - Releasing the current set again creates no new revision, but reverts manual changes to its objects.
   - O(revision) rolls back to an earlier release, which becomes a new revision. A rollback runs no Jobs, because migrations are backward compatible and the
     older release does not know the newer schema.
+  - Records the migrations of each service in the ConfigMap C(slipway.migrations.<service>). Leaves one out if it has completed, and another one has
+    started since.
   - The last 10 successful revisions are kept as Secrets of type C(slipway.platform/release.v1) in O(namespace), or C(slipway.platform/release.v2) if a
     revision needs several. They contain manifests, which refer to Secrets by name; a Secret with data is refused in O(definitions). Secrets from
     O(secret_files) are delivered separately and are never part of a revision.
@@ -33,6 +35,17 @@ options:
     default: ""
   way_back:
     description: A text for the end of the error if the release fails after it has begun. M(slipway.platform.backup_save) returns it.
+    type: str
+    default: ""
+    version_added: 0.1.0
+  migrate_again:
+    description: Services whose migration runs, also if it has completed before.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
+  migrate_command:
+    description: Command to show with a migration that is left out. Its last V(SERVICE) stands for the service's name.
     type: str
     default: ""
     version_added: 0.1.0

@@ -92,6 +92,17 @@ options:
     type: str
     default: ""
     version_added: 0.1.0
+  migrate_again:
+    description: Services whose migration runs, also if it has completed before.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
+  migrate_command:
+    description: Command to show with a migration that is left out. Its last V(SERVICE) stands for the service's name.
+    type: str
+    default: ""
+    version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.signer.optional
   - slipway.platform.k8s_set

@@ -89,6 +89,7 @@ _DEPLOY = {
     "role": Option("ROLE,...", "run only these roles, such as ingress or image,release", variable="tags"),
     "checkout": Option("", "release the checkout where promotions arrive; this needs a bypass"),
     "refresh": Option("NAME,...", "read the tags of these ready-made images again"),
+    "migrate-again": Option("SERVICE,...", "run the migration of these services, also if it has completed before"),
     "start": Option("HOW", "empty: start without the data that the backups have", choices=["empty"]),
     **_REQUESTER,
     **_PATIENCE,

@@ -5,6 +5,7 @@
     server: "{{ __postgres_objects | selectattr('kind', '==', 'StatefulSet') | first }}"
     history: "{{ postgres_restore.history | default('') }}"
     to: "{{ postgres_restore.to | default('latest', true) }}"
+    namespaces: "{{ postgres_databases | map(attribute='namespace') | unique | list }}"
     pull_secret_file: "{{ postgres_registry.pull_secret_file | default('') }}"
   register: __postgres_recovered
 

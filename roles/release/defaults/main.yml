@@ -31,6 +31,8 @@ release_store: {}
 release_scope: {}
 release_admission: {}
 release_backups: {}
+release_migrate_again: []
+release_migrate_command: ""
 release_signer: {}
 release_rollout_signer: {}
 release_registry: {}

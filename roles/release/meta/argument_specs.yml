@@ -180,6 +180,17 @@ argument_specs:
         description: If set, the role creates a point in the backups before a migration (option C(site) of C(backup_save)).
         type: dict
         default: {}
+      release_migrate_again:
+        description: Services whose migration runs, also if it has completed before.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.1.0
+      release_migrate_command:
+        description: Command to show with a migration that is left out (option C(migrate_command) of C(release)).
+        type: str
+        default: ""
+        version_added: 0.1.0
       release_signer:
         description: >-
           Key that signs a statement, attached to the digests of the services, that they were deployed here, as in

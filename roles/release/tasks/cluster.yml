@@ -9,5 +9,7 @@
     timeout: "{{ release_timeout }}"
     force: "{{ release_force }}"
     author: "{{ release_author }}"
+    migrate_again: "{{ release_migrate_again }}"
+    migrate_command: "{{ release_migrate_command }}"
     way_back: "{{ __release_saved.way_back | default('') }}"
   register: __release

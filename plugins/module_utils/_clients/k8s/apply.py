@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, neighbours, node_ports, parts, ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import autoscalers, migrations, neighbours, node_ports, parts, ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import MANAGER, Applied, Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
@@ -30,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
     split_api_version,
     wave,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import is_migration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import comparable, diff
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ownership import settled
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Item, Plan, Request, group_of, obsolete, plan
@@ -96,6 +97,8 @@ def apply(client: Client, request: Request, progress: Progress, planned: Plan | 
     others, warnings = neighbours.look(client, request, planned, awaited, progress)
     warnings += [outcome.refused for outcome in outcomes if outcome.refused]
     _confirm(request)
+    if request.change and request.prune and not request.check:
+        migrations.drop_records(client, request.namespace, _leaving(planned, request))
     outcomes += _prune(client, planned, request)
     outcomes += [Outcome(key, live, live) for key, live in planned.left.items()]
     if not request.check:
@@ -130,8 +133,11 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
     """Apply one wave after the other. Return the outcomes, and the objects that decide whether the apply succeeds."""
     outcomes: list[Outcome] = []
     awaited: set[Key] = set()
+    records = request.change is not None and not request.check
     for number in range(WORKLOADS + 1):
         part = [item for item in planned.items if _wave(item) == number]
+        if number == JOBS and records:
+            migrations.note(client, request.namespace, planned.migrated, [item.manifest for item in part])
         if number == WORKLOADS and not request.check:
             _confirm(request)
             _pass_replicas(client, planned, request)
@@ -144,6 +150,8 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
             client.forget_kinds()
         if number == FOUNDATIONS or (number == JOBS and request.wait):
             until_ready(client, _targets(part, done, awaited), group_of(request).selector, say)
+        if number == JOBS and records and any(is_migration(o.after) for o in done if o.after and o.key in awaited):
+            migrations.note(client, request.namespace, migrations.look(client, request.namespace))
     return outcomes, awaited
 
 
@@ -171,7 +179,7 @@ def _awaited(request: Request, outcomes: list[Outcome]) -> set[Key]:
     change = request.change
     if change is None:
         return {o.key for o in outcomes}
-    renewed = {(m["kind"], m["metadata"]["name"]) for m in request.manifests if change.renews(m)}
+    renewed = {(m["kind"], m["metadata"]["name"]) for m in request.manifests if change.renews(m) or (is_migration(m) and parts.service_of(m) in request.again)}
     return {o.key for o in outcomes if (o.key.kind, o.key.name) in renewed or (o.after and change.owns(o.after) and parts.differs(o.before, o.after))}
 
 
@@ -304,6 +312,12 @@ def _workloads(seen: dict[Key, Object]) -> list[dict[str, Any]]:
 
 def _stays(key: Key, live: Object) -> bool:
     return key.kind in DATA_KINDS or (live["metadata"].get("annotations") or {}).get(KEEP_ANNOTATION) == "never"
+
+
+def _leaving(planned: Plan, request: Request) -> list[str]:
+    """Return the services that leave the release. Nothing would clear their records if their data were replaced afterwards."""
+    going = [live for key, live in obsolete(planned).items() if key.kind in ("Deployment", "CronJob") and key not in request.keep]
+    return sorted(set(map(parts.service_of, going)) - set(map(parts.service_of, request.manifests)) - {""})
 
 
 def _prune(client: Client, planned: Plan, request: Request) -> list[Outcome]:

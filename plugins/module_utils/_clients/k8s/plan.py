@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import ApplySet, Scope
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEFINITION, NAMESPACE, Key, Kind, Object, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import Change
 
 _SERVED_WITHIN = 30.0  # seconds after a definition was created; a busy API server needs a few
@@ -21,7 +22,8 @@ _SERVED_WITHIN = 30.0  # seconds after a definition was created; a busy API serv
 class Request:
     """A set of manifests (from ``objects.flatten``) with the name ``name`` in ``namespace``. ``timeout``: seconds for the whole apply.
 
-    ``change``: the share of a release in the set. Without it, the apply writes and awaits every object.
+    ``change``: the share of a release in the set. Without it, the apply writes and awaits every object, and keeps no record of migrations.
+    ``again``: the services whose migration no release may leave out.
     """
 
     name: str
@@ -34,6 +36,7 @@ class Request:
     check: bool = False
     keep: frozenset[Key] = frozenset()  # members that stay although they left the set
     change: Change | None = None
+    again: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -51,7 +54,7 @@ class Plan:
     """The manifests and the set's live members. ``recorded``: the scope in the set's parent; ``absent``: namespaces that do not exist.
 
     ``left``: live members that the apply leaves alone. They are not among the ``members``, and their manifests not among the ``items``.
-    A completed migration is among them if it makes a new one needless.
+    A completed migration is among them if it makes a new one needless. ``migrated``: the evidence by which migrations were left out.
     """
 
     items: list[Item]
@@ -60,6 +63,7 @@ class Plan:
     scope: Scope
     absent: frozenset[str]
     left: Mapping[Key, Object] = field(default_factory=dict)
+    migrated: Known = field(default_factory=Known)
 
 
 def plan(client: Client, request: Request) -> Plan:
@@ -72,12 +76,14 @@ def plan(client: Client, request: Request) -> Plan:
     kinds = {i.kind for i in items if i.kind}
     members = group.members(client, recorded, kinds) if recorded else {}
     leaves = request.change.leaves if request.change else lambda _: False
-    proofs = _proofs(items, members)
-    items = client.map(lambda i: _with_live(client, i, members, absent, request), [i for i in items if not leaves(i.manifest) and i.key not in proofs])
+    known = _migrated(client, request, members)
+    proofs = {i.key: job for i in items if (job := known.proof(i.manifest))}
+    items = [i for i in items if not (leaves(i.manifest) or i.key in proofs or (request.change and known.leaves_out(i.manifest)))]
+    items = client.map(lambda i: i if request.check and known.forces(i.manifest) else _with_live(client, i, members, absent, request), items)
     written = {item.key for item in items}
     left = {key: live for key, live in members.items() if key not in written and (leaves(live) or live in proofs.values())}
     members = {key: live for key, live in members.items() if key not in left}
-    return Plan(items, members, recorded, Scope(frozenset(k.group_kind for k in kinds), namespaces), absent, left)
+    return Plan(items, members, recorded, Scope(frozenset(k.group_kind for k in kinds), namespaces), absent, left, known)
 
 
 def obsolete(planned: Plan) -> dict[Key, Object]:
@@ -95,9 +101,10 @@ def _absent(client: Client, namespaces: list[str]) -> frozenset[str]:
     return frozenset(name for name, live in zip(namespaces, found, strict=True) if live is None)
 
 
-def _proofs(items: list[Item], members: Mapping[Key, Object]) -> dict[Key, Object]:
-    """Return the completed Job for each migration that it makes needless."""
-    return {i.key: job for i in items if (job := migrations.proof(i.manifest, members.values()))}
+def _migrated(client: Client, request: Request, members: Mapping[Key, Object]) -> Known:
+    jobs = [live for key, live in members.items() if (key.kind, key.namespace) == ("Job", request.namespace)]
+    matters = request.change and any(map(is_migration, (*request.manifests, *jobs)))
+    return Known(jobs, migrations.records(client, request.namespace) if matters else {}, request.again)
 
 
 def _items(client: Client, request: Request, group: ApplySet) -> list[Item]:

@@ -12,8 +12,9 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NETWORK_POLICY
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
@@ -64,6 +65,8 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
     pulling = [{"name": PULL_SECRET, "type": "kubernetes.io/dockerconfigjson", "key": ".dockerconfigjson", "path": params["pull_secret_file"]}]
     objects = [*flatten(manifests(servers, versions, used | kept)), *read_secrets(pulling if servers.pull_secret else [], servers.namespace, check_mode)]
     request = Request(servers.type, servers.namespace, tuple(objects), timeout=float(params["timeout"]), check=check_mode)
+    if client and servers.type == "mysql" and not check_mode:
+        _forget_migrations(client, servers, used | kept)
     applied = applying.apply(client, request, progress) if client else applying.apply_to_nothing(request)
     return Result(
         bindings=[_binding(servers, each, instance, stored.secrets[instances.index(instance)]["version"]) for each, instance in used.items()],
@@ -75,6 +78,13 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
         diff=[stored.diff, *applied.diff],
         warnings=[*warnings, *changes.values()],
     )
+
+
+def _forget_migrations(client: Client, servers: Servers, users: Mapping[Instance, Instance]) -> None:
+    """A server without a claim gets a new, empty database."""
+    claims = {each["metadata"]["name"] for each in client.find(CLAIM, servers.namespace) if not each["metadata"].get("deletionTimestamp")}
+    for user in (user for user, instance in users.items() if instance.name not in claims):
+        migrations.forget(client, user.namespace, [user.service])
 
 
 def _changes_of_class(servers: Servers, wanted: Sequence[Instance], known: Mapping[str, Stored]) -> dict[str, str]:

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover, provided, served
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover, migrating, provided, served
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
@@ -31,12 +31,14 @@ class Request:
     """``apply`` contains the set. ``secrets`` are delivered separately and never stored in the history.
 
     ``revision``: empty to release these manifests; ``previous`` or a number to go back, and then the set's manifests are ignored.
+    ``forcing``: the command that runs a migration which the release leaves out.
     """
 
     apply: plan.Request
     secrets: tuple[Object, ...] = ()
     revision: str = ""
     author: str = ""
+    forcing: str = migrating.COMMAND
 
 
 @dataclass(frozen=True)
@@ -78,6 +80,7 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
         wanted = replace(wanted, manifests=back.manifests)
     made = not wanted.check and engine.ensure_namespace(client, wanted)
     delivered = deliver(client, request, progress)
+    migrating.prepare(client, wanted, request.forcing, progress)
     done, number, fresh = _serve(client, replace(request, apply=wanted), revisions, back, beside or Beside(), progress)
     if fresh and not wanted.check and any(entry["action"] == "kept" for entry in delivered.objects):  # the revision that needed a Secret may be too old now
         delivered = cutover.joined(delivered, deliver(client, request, progress))

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, load, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import provided, running
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import migrating, provided, running
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
 
 
@@ -58,7 +58,10 @@ def release_request(params: Mapping[str, Any], check: bool) -> releases.Request:
     """Read the files that the options of ``release`` name."""
     secrets = read_secrets(params["secret_files"], params["namespace"], check)
     request = _request({**params, "prune": True, "wait": True}, read_manifests(params["definitions"], params["src"]), check)
-    return releases.Request(request, tuple(secrets), params.get("revision") or "", params.get("author") or "")
+    request = replace(request, again=frozenset(map(str, params.get("migrate_again") or ())))
+    migrating.refuse_unknown(request)
+    forcing = params.get("migrate_command") or migrating.COMMAND
+    return releases.Request(request, tuple(secrets), params.get("revision") or "", params.get("author") or "", forcing)
 
 
 apply_task, release_task = k8s_apply, release  # older names, which programs outside the collection import

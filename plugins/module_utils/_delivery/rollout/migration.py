@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIGRATION, check_size
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
@@ -26,14 +26,20 @@ _NEEDED = ("ConfigMap", "NetworkPolicy")
 
 def pending(old: Sequence[Object], new: Sequence[Object], service: str) -> Object | None:
     """Return the Job of a service's migration, unless the old version has the same one, or one with the same inputs."""
-    known = {migrations.inputs_of(m) for m in old if service_of(m) == service} - {""}
-    return next((m for m in _added(old, new, service) if m["kind"] == "Job" and migrations.inputs_of(m) not in known), None)
+    known = {migrated.inputs_of(m) for m in old if service_of(m) == service} - {""}
+    return next((m for m in _added(old, new, service) if m["kind"] == "Job" and migrated.inputs_of(m) not in known), None)
+
+
+def coming(client: Client, request: plan.Request, old: Sequence[Object], new: Sequence[Object], service: str) -> Object | None:
+    """Return the ``pending`` Job, unless the release leaves it out: the tool of an old version can't even plan against a newer schema."""
+    job = pending(old, new, service)
+    return None if job is None or migrations.look(client, request.namespace, request.again).leaves_out(job) else job
 
 
 def check(client: Client, request: plan.Request, old: Sequence[Object], strategy: Strategy, progress: Progress) -> None:
     """Raise ``InvalidInput`` if the migration in ``request`` changes something that the old version may use."""
-    job = pending(old, request.manifests, strategy.service)
-    if job is None or not strategy.migration.plan:
+    job = coming(client, request, old, request.manifests, strategy.service) if strategy.migration.plan else None
+    if job is None:
         return
     progress(Passing(f"{strategy.service}: checking whether the running version survives the migration"))
     needed = [m for m in _added(old, request.manifests, strategy.service) if m["kind"] in _NEEDED]
@@ -58,7 +64,7 @@ def _added(old: Sequence[Object], new: Sequence[Object], service: str) -> list[O
 def _planning(job: Object, command: Sequence[str]) -> Object:
     """Return the Job with another name and command. It lacks the migration's inputs, so that neither can stand for the other."""
     template = job["spec"]["template"]
-    if migrations.inputs_of(job):
+    if migrated.inputs_of(job):
         template = template | {"metadata": template["metadata"] | {"annotations": {}}}
     container = {key: value for key, value in template["spec"]["containers"][0].items() if key != "args"} | {"command": list(command)}
     spec = job["spec"] | {"template": template | {"spec": template["spec"] | {"containers": [container]}}}

@@ -211,7 +211,7 @@ class Rollout:
         services = dict(self._state.services)
         for name, each in services.items():
             if each.answered is None:
-                migrates = each.strategy.beside and migration.pending(self._old, self._new, name)
+                migrates = each.strategy.beside and migration.coming(self._client, self._request, self._old, self._new, name)
                 services[name] = replace(each, answered=smoke.answered(each.strategy.smoke, each.strategy.url, self._world.ca_file) if migrates else ())
         self._shared.store(replace(self._state, services=services))
 

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as engine
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, migrations, parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, migrated, migrations, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
@@ -28,6 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.serv
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.queries import GATEWAY
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import refusals
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import migrating
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import begin, others, queries, sticky
@@ -150,8 +151,8 @@ def _preview(client: Client, request: releases.Request, revisions: Sequence[Revi
     begun = bool(own) and not parts.changed(history.standing(revisions), manifests)
     last: Sequence[Object] = history.standing(revisions, foreign)
     # A lost Job alone must not turn a promotion that is done into one that waits for approvals.
-    if any(map(migrations.inputs_of, manifests)) and parts.changed(last, manifests):
-        last = migrations.baseline(last, manifests, migrations.read(client, request.apply.namespace))
+    if any(map(migrated.is_migration, manifests)) and parts.changed(last, manifests):
+        last = migrations.look(client, request.apply.namespace, request.apply.again).baseline(last, manifests)
     return replace(_plain(done), begun=begun, warnings=[*done.warnings, *warnings], sent=_sent(last, manifests))
 
 
@@ -193,11 +194,13 @@ def _release(world: World, request: releases.Request, revisions: Sequence[Revisi
     changes = parts.changed(before, wanted.manifests)
     numbers = [r.number for r in others.concerned(beside, params.get("only") or [], changes)]
     if state and delivered:
+        migrating.prepare(client, wanted, request.forcing, world.say)
         if not world.cookie and any(each.compares and each.sticky for each in strategies):
             warnings.append(sticky.UNABLE)
         delivered = replace(delivered, warnings=[*delivered.warnings, *warnings])
         return delivered, [*numbers, history.begin(*place, revisions, wanted.manifests, 0, state.dump(), request.author, beside).number]
     if numbers and len(beside) == len(history.pending(revisions)) and not changes:
+        migrating.prepare(client, wanted, request.forcing, world.say)
         return _deliver(client, request, world.say), numbers
     return releases.release(client, request, world.say, _beside(beside)), numbers
 

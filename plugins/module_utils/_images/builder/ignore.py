@@ -66,6 +66,12 @@ def ignored(rules: Sequence[Rule], path: str) -> bool:
     return next((not rule.keeps for rule in reversed(rules) if places.fit(rule)), False)
 
 
+def passes(rules: Sequence[Rule], folder: str) -> bool:
+    """Tell whether a rule could match something below a folder."""
+    places = _Places(f"{folder}/")
+    return any(reached >> len(folder) + 1 for rule in rules for reached in places.follow(rule))
+
+
 class _Places:
     """Matches patterns against a path. A set of positions in the path is a number: bit 3 is the position after three characters.
 
@@ -82,10 +88,14 @@ class _Places:
         self._ends = self._slashes | 1 << len(path)  # the end of a folder above the file, or of the file
 
     def fit(self, rule: Rule) -> bool:
-        reached = 1
+        return bool(self.follow(rule)[-1] & self._ends)
+
+    def follow(self, rule: Rule) -> list[int]:
+        """Return the positions after each token, as long as there are any."""
+        steps = [reached := 1]
         for kind, text in rule.tokens:
             if not reached:
-                return False
+                break
             onward = self._whole & -(reached & -reached)  # the first reached position and all after it
             if kind == "all":
                 reached = onward
@@ -95,7 +105,8 @@ class _Places:
                 reached |= ((reached & self._names) + self._names) ^ self._names
             else:
                 reached = (reached & self._of(kind, text)) << 1
-        return bool(reached & self._ends)
+            steps.append(reached)
+        return steps
 
     def _of(self, kind: str, text: str) -> int:
         """Return the positions before each character that the token matches."""

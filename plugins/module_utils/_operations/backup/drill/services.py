@@ -11,7 +11,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrations, primaries
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrated, migrations, parts, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
     BY_NAME,
@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 )
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.model import BINDING, NAME
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history, needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import answers
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import twins
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import Sandbox
@@ -46,11 +46,15 @@ Saved = Mapping[tuple[str, str], Mapping[str, bytes]]
 
 @dataclass(frozen=True)
 class Released:
-    """The live workloads at the start of the drill, so that a release during it changes nothing. ``servers``: by the host in their binding."""
+    """The live workloads at the start of the drill, so that a release during it changes nothing. ``servers``: by the host in their binding.
+
+    ``left_out``: the services whose migration is superseded, and so does not run on the copies.
+    """
 
     services: Sequence[Original]
     servers: Mapping[str, Original]
     settings: Settings
+    left_out: Sequence[str] = ()
 
 
 def read(client: Client, namespace: str, wanted: Collection[str], left_out: Collection[str]) -> Released:
@@ -59,11 +63,15 @@ def read(client: Client, namespace: str, wanted: Collection[str], left_out: Coll
     deployments = primaries.serving(deployments, primaries.lookup(client, namespace))
     web = {labels.of(each)[labels.NAME]: each for each in deployments if labels.of(labels.template(each)).get(labels.COMPONENT) == "service"}
     names = with_callees(wanted, policies, web.keys() - set(left_out))
-    services = [twins.of_service(_original(client, namespace, name, web[name]), _migration(name, web[name], jobs, deployments)) for name in names]
+    known = migrations.look(client, namespace)
+    first = {name: _migration(name, web[name], [each for each in jobs if not known.superseded(each)], deployments) for name in names}
+    serving = history.current(history.read(client, namespace, namespace)) if known.records else None
+    old = {parts.service_of(each) for each in (serving.manifests if serving else ()) if known.superseded(each)}
+    services = [twins.of_service(_original(client, namespace, name, web[name]), first[name]) for name in names]
     settings = _settings(client, services)
     hosts = {host for each in settings.values() if (host := host_of(each))}
     servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
-    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))})
+    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))}, [name for name in names if name in old and not first[name]])
 
 
 def with_callees(wanted: Collection[str], policies: Sequence[Object], available: Collection[str]) -> list[str]:
@@ -100,7 +108,7 @@ def _migration(name: str, workload: Object, jobs: Sequence[Object], deployments:
     own.sort(key=lambda each: each["metadata"]["creationTimestamp"])
     if same := [each for each in own if _image(each) in images]:
         return dict(labels.template(same[-1])["spec"])
-    if not own or not migrations.inputs_of(own[0]) or _image(own[0]) in map(_image, deployments):  # the last: a new version in a rollout
+    if not own or not migrated.inputs_of(own[0]) or _image(own[0]) in map(_image, deployments):  # the last: a new version in a rollout
         return None
     spec = labels.template(own[0])["spec"]
     return {**spec, "containers": [spec["containers"][0] | {"image": images[0]}]}  # its own image may have left the registry

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NAMESPACE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
@@ -28,6 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.sandbox import Sandbox
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import BackupContext, Copy, Part, by_kind, declared
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import tell
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.state import saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Store, opened
@@ -161,7 +162,13 @@ class Drill:
                 outcome.note(_subject(name), "start", [f"it was not started on the copies, because {why}"], Verdict.NOT_YET)
             # Services write, so they come after the comparison. Without all its data, a service could only fail for a cause that is known by now.
             if released.services and len(data.copies) == len(outcome.parts):
+                self._name_left_out(released)
                 self._start(released, data.copies, fence, seconds)
+
+    def _name_left_out(self, released: services.Released) -> None:
+        forcing = tell.command(self.context.params.get("commands") or {}, "site", migrate_again="SERVICE")
+        for line in (line for name in released.left_out for line in migrated.left_out(name, forcing)):
+            self.context.progress(line)
 
     def _log_in(self, copies: Mapping[Part, Copy]) -> None:
         run = execute.connect(self.context.kubeconfig)

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -11,11 +12,12 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NAMESPACE, POD, STATEFUL_SET, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NAMESPACE, NETWORK_POLICY, POD, STATEFUL_SET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import versions
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import pods, recovery, server
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Given
@@ -47,6 +49,7 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     place = pods.Pods(client, execute.connect(kubeconfig), namespace, access, params["pull_secret_file"], progress)
     found = place.read(image)
     plan = found.plan(moments.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
+    forgotten = _forget_migrations(client, namespace, params.get("namespaces") or ())
     _free_the_claim(client, stateful)
     wish = pods.Wish(_LABEL, image, recovery.command(plan, "install"), volume={"persistentVolumeClaim": {"claimName": server.CLAIM}})
     with Ticker(progress).during(plan.doing):
@@ -57,7 +60,15 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
     if not outcome.startswith(recovery.READY):
         return Recovered(True, again=outcome == recovery.OTHER_VERSION)
     progress(f"Restored PostgreSQL to {(at := moments.written(recovery.reached(outcome, plan)))}")
+    for line in migrations.next_release(forgotten):
+        progress(line)
     return Recovered(True, at)
+
+
+def _forget_migrations(client: Client, own: str, listed: Iterable[str]) -> list[str]:
+    """All databases return, also those that this play does not list. The server's policies name their services."""
+    admitted = {namespace for policy in client.find(NETWORK_POLICY, own) for namespace, _ in needs.admitted(policy)}
+    return sorted({name for namespace in sorted({*listed, *admitted}) for name in migrations.forget(client, namespace)})
 
 
 def _free_the_claim(client: Client, stateful: Object) -> None:

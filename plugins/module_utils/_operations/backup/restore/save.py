@@ -10,8 +10,8 @@ from datetime import datetime
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, LeaseLost, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import id_of, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import migration
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -51,15 +51,15 @@ def save(context: BackupContext, parts: Sequence[Part], name: str, quick: bool =
 
 
 def migrating(
-    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[Part], live: Sequence[Object] | None = None
+    revisions: Sequence[history.Revision], manifests: Sequence[Object], parts: Sequence[Part], known: Known | None = None
 ) -> Mapping[str, list[Part]]:
     """Return each service whose migration a release would run, with the parts that it can reach and that a released version has used.
 
-    ``live``: the Jobs in the cluster. Without them, the history alone decides.
+    Without the ``known`` migrations of the cluster, the history alone decides.
     """
     old = history.standing(revisions)
     used, found = Needs(tuple(old)).secrets, dict[str, list[Part]]()
-    done = set(map(id_of, old if live is None else migrations.baseline(old, manifests, live)))
+    done = set(map(id_of, old if known is None else known.baseline(old, manifests)))
     for job in sorted((m for m in manifests if m["kind"] == "Job" and id_of(m) not in done), key=service_of):
         reached = Needs((job,)).secrets & used
         found.setdefault(service_of(job), [part for part in parts if part.name in reached and not part.dispensable])

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments, notes
@@ -76,7 +76,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     context = context_of(params["site"], progress, with_store=False)
     revisions = _revisions(context) if context.kubeconfig.is_file() else []
-    wanted = save.migrating(revisions, params["release"], declared(context.results), _jobs(context, params["release"]) if revisions else None)
+    wanted = save.migrating(revisions, params["release"], declared(context.results), _known(context, params) if revisions else None)
     if check_mode or not wanted:
         return Saved([], bool(wanted))
     parts, serving = list({part.name: part for same in wanted.values() for part in same}.values()), history.current(revisions)
@@ -172,10 +172,12 @@ def _revisions(context: BackupContext) -> list[history.Revision]:
     return list(history.read(Swaps.of(context).services.client, namespace, namespace))
 
 
-def _jobs(context: BackupContext, manifests: Iterable[Object]) -> list[Object] | None:
-    """Return the Jobs of migrations, if they matter. A rebuild has just taken its data from the store, and must not wait for a point of it."""
-    store = Store.of(context.params["state"]) if any(map(migrations.inputs_of, manifests)) else None
-    return migrations.read(store.client, context.params["services_namespace"]) if store and not notes.read(store).plan else None
+def _known(context: BackupContext, params: Mapping[str, Any]) -> Known | None:
+    """Return the migrations in the cluster, if they matter. A rebuild has just taken its data from the store, and must not wait for a point of it."""
+    store = Store.of(context.params["state"]) if any(map(is_migration, params["release"])) else None
+    if not store or notes.read(store).plan:
+        return None
+    return migrations.look(store.client, context.params["services_namespace"], params.get("migrate_again") or ())
 
 
 def _commands(context: BackupContext) -> Mapping[str, str]:
