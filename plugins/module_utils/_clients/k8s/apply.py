@@ -137,7 +137,7 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
     for number in range(WORKLOADS + 1):
         part = [item for item in planned.items if _wave(item) == number]
         if number == JOBS and records:
-            migrations.note(client, request.namespace, planned.migrated, [item.manifest for item in part])
+            _note_migrations(client, planned, request, part)
         if number == WORKLOADS and not request.check:
             _confirm(request)
             _pass_replicas(client, planned, request)
@@ -153,6 +153,12 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
         if number == JOBS and records and any(is_migration(o.after) for o in done if o.after and o.key in awaited):
             migrations.note(client, request.namespace, migrations.look(client, request.namespace))
     return outcomes, awaited
+
+
+def _note_migrations(client: Client, planned: Plan, request: Request, jobs: list[Item]) -> None:
+    """Record the Jobs that start. First those with a proof, also of the version that goes: an earlier release of Slipway has not recorded that one."""
+    versions = (*(request.change.before if request.change else ()), *request.manifests)
+    migrations.note(client, request.namespace, planned.migrated, [*filter(planned.migrated.proof, versions), *(item.manifest for item in jobs)])
 
 
 def _wave(item: Item) -> int:

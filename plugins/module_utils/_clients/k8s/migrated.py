@@ -41,8 +41,8 @@ def inputs_of(manifest: Object) -> str:
 
 
 def key_of(job: Object) -> str:
-    """Identify a migration: by its inputs if it names its files, or else by its Job, whose name has a hash of image, command and settings."""
-    return inputs_of(job) or str(job["metadata"]["name"])
+    """Identify a migration: the name of its Job, which has a hash of image, command and settings, and after an @ its inputs, if it has any."""
+    return "@".join(filter(None, (job["metadata"]["name"], inputs_of(job))))
 
 
 def left_out(service: str, command: str, check: bool = False) -> list[str]:
@@ -69,9 +69,12 @@ class Known:
         return found
 
     def starting(self, jobs: Iterable[Object]) -> dict[str, Record]:
-        """Return the records as they must be stored before these Jobs are applied."""
-        new = [job for job in jobs if is_migration(job) and not self._has(job)]
-        return self.records | {service_of(job): _started(self.records.get(service_of(job), ()), key_of(job)) for job in new}
+        """Return the records as they must be stored before these Jobs are applied. A Job with a proof counts as completed."""
+        found = dict(self.records)
+        for job in (each for each in jobs if is_migration(each) and not self._has(each)):
+            record, key = found.get(service_of(job), ()), key_of(job)
+            found[service_of(job)] = _seen(record, key, True) if self.proof(job) else _started(record, key)
+        return found
 
     def proof(self, job: Object) -> Object | None:
         """Return the Job of an earlier image that has done the work of this one.
@@ -85,8 +88,10 @@ class Known:
 
     def superseded(self, job: Object) -> bool:
         """Tell whether a migration has completed on the data, and another one has started since."""
-        earlier = dict(self.records.get(service_of(job), ())[:-1])
-        return is_migration(job) and earlier.get(key_of(job), STARTED) != STARTED
+        if not is_migration(job):
+            return False
+        record, key = dict(self.records.get(service_of(job), ())), key_of(job)
+        return record.get(key, STARTED) != STARTED and not all(_alike(key, later) for later in list(record)[list(record).index(key) :])
 
     def leaves_out(self, job: Object) -> bool:
         """Tell whether a release would run a migration if it were not superseded."""
@@ -119,7 +124,12 @@ def _started(record: Record, key: str) -> Record:
         return _last(record, key, STARTED)
     # An old migration that a person forces may undo the later ones. It keeps its place until it completes, so that it is left out again if it fails.
     place = list(dict(record)).index(key)
-    return (*record[:place], (key, REPEATED), *((later, STARTED) for later, _ in record[place + 1 :]))
+    return (*record[:place], (key, REPEATED), *((later, state if _alike(key, later) else STARTED) for later, state in record[place + 1 :]))
+
+
+def _alike(key: str, other: str) -> bool:
+    """Tell whether two migrations do the same: they are one, or have the same inputs."""
+    return key.rpartition("@")[2] == other.rpartition("@")[2]
 
 
 def _seen(record: Record, key: str, complete: bool) -> Record:

@@ -1,16 +1,17 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A migration that names its files is never left out when it is needed, and the plan and the point in the backups foretell it."""
+"""A migration is never left out when it is needed, nor run after a later one, and the plan and the point in the backups foretell it."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import random
+from unittest import mock
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, plan
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import ensure
@@ -23,8 +24,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.s
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import parts
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import services as drill
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.postgres import task as recover
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore import save
-from support import actions, score
+from support import actions, score, stored
+from support.migrations import Data, job
 
 SCORE = """\
 apiVersion: score.dev/v1b1
@@ -38,6 +41,7 @@ resources:
   db: {type: postgres}
   session: {type: secret}
 """
+PLAIN = SCORE.replace(", files: [migrations]", "")
 PARTS = parts.declared({"some": {"backups": [{"name": "hello-db", "kind": "postgres", "service": "hello", "resource": "db"}]}})
 TELEMETRY = {"endpoint": "http://otel:4318", "port": 4318, "namespace": "observability", "pod_labels": {"app": "otel"}}
 
@@ -52,7 +56,7 @@ def rendered(folder, number=1, files="one", text=SCORE, item=None, **more):
 
 
 def inputs(*given, **more):
-    return migrations.inputs_of(score.only(rendered(*given, **more), "Job"))
+    return migrated.inputs_of(score.only(rendered(*given, **more), "Job"))
 
 
 class Cluster:
@@ -75,18 +79,25 @@ class Cluster:
     def revisions(self):
         return history.read(self.client, "hello", "hello")
 
-    def release(self, manifests=(), revision=""):
+    def release(self, manifests=(), revision="", again=()):
         """Return whether a migration ran."""
-        before = len(self.ran)
+        before, self.said = len(self.ran), []
+        request = release.Request(plan.Request("hello", "hello", tuple(manifests), again=frozenset(again)), revision=revision)
         with contextlib.suppress(NotReady) if self.broken else contextlib.nullcontext():
-            self.done = release.release(self.client, release.Request(plan.Request("hello", "hello", tuple(manifests)), revision=revision), lambda _: None)
+            self.done = release.release(self.client, request, self.said.append)
         return len(self.ran) > before
 
-    def foretold(self, manifests):
+    def left_out(self):
+        return "left out" in "".join(self.said) and "site.yml -e migrate_again=hello" in "".join(self.said)
+
+    def foretold(self, manifests, again=()):
         """Return whether the plan has a new Job, and whether a point is set."""
-        done = actions.run("rollout", check_mode=True, kubeconfig=str(self.api.kubeconfig(self.folder)), name="hello", namespace="hello", definitions=manifests)
+        done = self.module("rollout", check_mode=True, definitions=manifests, migrate_again=list(again))
         planned = any(pair.new.get("kind") == "Job" for pair in sent.pairs(sent.identify(done["sent"])[0]))
-        return planned, bool(save.migrating(self.revisions, manifests, PARTS, migrations.read(self.client, "hello")))
+        return planned, bool(save.migrating(self.revisions, manifests, PARTS, migrations.look(self.client, "hello", again)))
+
+    def module(self, module, **options):
+        return actions.run(module, kubeconfig=str(self.api.kubeconfig(self.folder)), name="hello", namespace="hello", **options)
 
 
 @pytest.fixture
@@ -117,6 +128,86 @@ def test_it_runs_whenever_the_database_may_lack_it_and_only_then(cluster, tmp_pa
         cluster.broken = False
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(2))
+def test_earlier_images_return_without_their_migration_until_the_data_is_replaced(api, tmp_path, seed):
+    cluster, dice, data = Cluster(api, tmp_path), random.Random(seed), Data()
+    versions = {number: rendered(tmp_path, number, text=PLAIN).definitions for number in range(1, 5)}
+    events = [("release", 1), ("release", 2), ("rollback", 0), ("release", 1)]
+    events += [(event, dice.randrange(1, 5)) for event in dice.sample(["release"] * 6 + ["fail", "fail", "rollback", "replace"], 10)]
+    for event, number in events:
+        if event == "replace":
+            migrations.forget(cluster.client, "hello")
+            data.replace()
+        if event == "rollback":
+            assert not cluster.release(revision=str(min(each.number for each in cluster.revisions if each.status == history.SUPERSEDED)))
+        else:
+            there = [each["metadata"]["name"] for each in migrations.read(cluster.client, "hello") if each["status"]["succeeded"]]
+            done = next(each for each in versions[number] if each["kind"] == "Job")["metadata"]["name"] in there
+            needed, cluster.broken = not done and not data.outrun(number), event == "fail"
+            assert (cluster.release(versions[number]), cluster.left_out()) == (needed, not (needed or done)), (event, number)
+            for happened in (data.start, data.complete)[: needed * (2 - cluster.broken)]:
+                happened(number)
+            cluster.broken = False
+
+
+def test_an_old_migration_runs_only_by_force_and_its_failure_blocks_nothing(cluster, tmp_path):
+    first, second = rendered(tmp_path, 2).definitions, rendered(tmp_path, 3, "two").definitions
+    assert not cluster.release(first)
+    cluster.api.objects.pop("/api/v1/namespaces/hello/configmaps/slipway.migrations.hello")  # as an earlier Slipway has left it
+    assert cluster.release(second)
+    assert (cluster.release(revision="previous"), cluster.left_out()) == (False, True)
+    assert (cluster.release(first), cluster.left_out(), cluster.done.changed) == (False, True, False)
+    writes = len(cluster.api.writes())
+    assert not cluster.release(first)
+    assert cluster.foretold(first, ["hello"])[1]
+    assert cluster.module("release", check_mode=True, definitions=first, migrate_again=["hello"])["changed"]
+    assert "did you mean `hello`?" in cluster.module("release", definitions=first, migrate_again=["helo"])["msg"]
+    assert len(cluster.api.writes()) == writes
+    cluster.broken = True
+    assert cluster.release(first, again=["hello"])
+    cluster.broken = False
+    assert (cluster.release(first), cluster.left_out(), migrations.read(cluster.client, "hello")) == (False, True, [])
+    assert [cluster.release(first, again=["hello"]), cluster.release(first, again=["hello"]), cluster.release(first)] == [True, True, False]
+    assert cluster.release(second)
+
+
+def test_a_service_that_leaves_loses_its_record(cluster, tmp_path):
+    cluster.release([each for each in rendered(tmp_path).definitions if each["kind"] == "Namespace"])
+    assert migrations.records(cluster.client, "hello") == {}
+
+
+def test_a_stored_record_opens_and_a_damaged_one_says_nothing(api, tmp_path):
+    def superseded():
+        known = migrations.look(Cluster(api, tmp_path).client, "x")
+        return [number for number in range(1, 6) if known.superseded(job(number))]
+
+    [(path, record)] = json.loads((stored.STORED / "migrations-1.json").read_text()).items()
+    api.put(path, record)
+    assert superseded() == [1, 2]
+    api.objects[path]["data"]["migrations"] += "shop-migrate-00000005\n"
+    assert superseded() == []
+    api.objects[path]["metadata"]["annotations"]["slipway.platform/format"] = "2"
+    with pytest.raises(Conflict, match="newer release"):
+        superseded()
+
+
+@pytest.mark.parametrize("listed", [True, False], ids=["listed", "admitted"])
+def test_a_restore_of_the_whole_server_forgets_before_it_writes(cluster, listed):
+    peer = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "hello"}}, "podSelector": {"matchLabels": {"app.kubernetes.io/name": "hello"}}}
+    if not listed:
+        policy = {"kind": "NetworkPolicy", "metadata": {"name": "postgres", "namespace": "default"}, "spec": {"ingress": [{"from": [peer]}]}}
+        cluster.api.put("/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/postgres", policy | {"apiVersion": "networking.k8s.io/v1"})
+    server = {"metadata": {"namespace": "default"}, "spec": {"template": {"spec": {"containers": [{"image": "postgres"}]}}}}
+    params = {"to": "latest", "backups": {}, "server": server, "history": "", "pull_secret_file": "", "namespaces": ["hello"] * listed}
+    store = dict.fromkeys(("Given", "opened", "grant", "pods", "moments"), mock.DEFAULT)
+    with mock.patch.multiple(recover, **store, _free_the_claim=mock.Mock(side_effect=InterruptedError)) as patched:
+        patched["Given"].of().kubeconfig = cluster.api.kubeconfig(cluster.folder)
+        with pytest.raises(InterruptedError):
+            recover.postgres_recover(params, False, lambda _: None)
+    assert migrations.look(cluster.client, "hello").records == {}
+
+
 def test_new_data_gets_the_migration_and_a_point_without_a_new_image(cluster, tmp_path):
     manifests = rendered(tmp_path, 2).definitions
     assert not cluster.release(manifests)
@@ -145,14 +236,14 @@ def test_a_new_database_voids_the_job_of_the_lost_one(cluster):
     ensure.ensure(request, cluster.client, psql, True)
     assert migrations.read(cluster.client, "hello")
     ensure.ensure(request, cluster.client, psql, False)
-    assert not migrations.read(cluster.client, "hello")
+    assert migrations.look(cluster.client, "hello") == migrated.Known([])
 
 
-def test_a_migration_without_files_keeps_its_job_and_runs_with_each_image(cluster, tmp_path):
-    plain = SCORE.replace(", files: [migrations]", "")
-    assert rendered(tmp_path, 1, "", SCORE).definitions == rendered(tmp_path, 1, "one", plain).definitions
-    assert [cluster.release(rendered(tmp_path, number, text=plain).definitions) for number in (1, 2, 2)] == [True, True, False]
-    assert migrations.forget(cluster.client, "hello") == []
+def test_a_migration_without_files_runs_with_each_image_and_on_new_data(cluster, tmp_path):
+    assert rendered(tmp_path, 1, "", SCORE).definitions == rendered(tmp_path, 1, "one", PLAIN).definitions
+    assert [cluster.release(rendered(tmp_path, number, text=PLAIN).definitions) for number in (1, 2, 2)] == [True, True, False]
+    assert migrations.forget(cluster.client, "hello") == ["hello"]
+    assert cluster.release(rendered(tmp_path, 2, text=PLAIN).definitions)
 
 
 def test_the_check_of_a_migration_never_counts_as_the_migration(cluster, tmp_path):
@@ -161,7 +252,7 @@ def test_the_check_of_a_migration_never_counts_as_the_migration(cluster, tmp_pat
     assert strategy.migration == Migration(("plan",))
     with pytest.raises(NotFound, match="before its output was read"):  # no kubelet runs it
         migration.check(cluster.client, request, history.standing(cluster.revisions), strategy, lambda _: None)
-    assert ("-plan-" in cluster.ran[-1]["metadata"]["name"], migrations.inputs_of(cluster.ran[-1])) == (True, "")
+    assert ("-plan-" in cluster.ran[-1]["metadata"]["name"], migrated.inputs_of(cluster.ran[-1])) == (True, "")
 
 
 def test_a_drill_migrates_with_the_image_that_runs(cluster, tmp_path):
@@ -170,6 +261,9 @@ def test_a_drill_migrates_with_the_image_that_runs(cluster, tmp_path):
         cluster.api.put(f"/api/v1/namespaces/hello/secrets/{name}", {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name, "namespace": "hello"}})
     [first] = drill.read(cluster.client, "hello", ["hello"], ()).services[0].spec["initContainers"]
     assert (first["args"], first["image"]) == (["migrate"], image(2))
+    migrations.note(cluster.client, "hello", migrations.look(cluster.client, "hello"), [job(3, "two", "hello")])  # of an interrupted release
+    released = drill.read(cluster.client, "hello", ["hello"], ())
+    assert (released.services[0].spec["initContainers"], released.left_out) == ([], ["hello"])
 
 
 def test_the_inputs_are_all_but_the_image_and_passwords(tmp_path):

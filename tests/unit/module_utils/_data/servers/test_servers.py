@@ -97,6 +97,18 @@ def test_a_removed_password_is_replaced_by_a_new_one_that_restarts_the_server(ap
     assert restarts() != before
 
 
+def test_only_a_new_database_of_mysql_clears_the_record_of_migrations(api: KubeApi, tmp_path: Path) -> None:
+    def kept(service: str) -> bool:
+        return f"/api/v1/namespaces/hello/configmaps/slipway.migrations.{service}" in api.objects
+
+    ensure(api, tmp_path, "mysql", SHOP)
+    for service in ("shop", "stock"):
+        metadata = {"name": f"slipway.migrations.{service}", "namespace": "hello", "labels": {"slipway.platform/migrations-of": service}}
+        api.put(f"/api/v1/namespaces/hello/configmaps/{metadata['name']}", {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata})
+    ensure(api, tmp_path, "mysql", SHOP, STOCK)
+    assert (kept("shop"), kept("stock")) == (True, False)
+
+
 @types
 def test_the_second_run_changes_nothing_and_check_mode_writes_nothing(api: KubeApi, tmp_path: Path, kind: str) -> None:
     assert ensure(api, tmp_path, kind, SHOP, check=True)["changed"] is True

@@ -448,6 +448,20 @@ def test_a_migration_is_checked_before_it_runs(town, go, tmp_path, strategy):
     assert (image(town), town.commands[2:]) == ("2", [("job", "show", "sql"), ("job", "migrate")])
 
 
+@pytest.mark.slow
+def test_the_old_version_neither_plans_nor_runs_its_migration_after_a_canary(town, go, tmp_path):
+    go(version(tmp_path, "1", PLANNED))
+    go(version(tmp_path, "2", PLANNED), patience=0)
+    go(word="abort")
+    ran = list(town.commands)
+    assert not go(version(tmp_path, "1", PLANNED)).changed
+    go(version(tmp_path, "2", PLANNED))
+    go(version(tmp_path, "1", PLANNED))
+    assert (image(town), town.commands) == ("1", [*ran, ("job", "show", "sql"), ("job", "migrate")])
+    go(version(tmp_path, "1", PLANNED), migrate_again=["shop"])
+    assert town.commands[len(ran) + 2 :] == [("job", "migrate")]
+
+
 def test_a_plan_that_was_cut_off_is_not_fine(town, go, tmp_path):
     go(version(tmp_path, "1", PLANNED))
     town.plan = "SELECT 1;\n" * 110_000

@@ -3,13 +3,15 @@
 
 from __future__ import annotations
 
+import itertools
 import os
+import random
 import subprocess
 from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import machine, source
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore, machine, source
 
 DATE = "2026-01-02T03:04:05Z"
 EPOCH = 1767323045
@@ -36,6 +38,25 @@ def service(tmp_path: Path) -> Path:
     git(repository, "add", ".")
     git(repository, "commit", "-q", "-m", "one")
     return folder
+
+
+def test_a_link_counts_if_a_pattern_could_pass_through_it(tmp_path: Path) -> None:
+    dice, names, counted = random.Random(0), ["a", "b", "ab"], 0
+    links = ["a/a", "a/b/ab", "ab", "b/a/b"]
+    for name in links:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).symlink_to("/somewhere")
+    (tmp_path / "b/file").write_text("")
+    (tmp_path / "b/ab").symlink_to("file")
+    found = source.Source(tmp_path, "", 0, False, "", "", (*links, "b/ab"))
+    tails = ["/".join(each) for depth in (1, 2, 3) for each in itertools.product(names, repeat=depth)]
+    for _ in range(60):
+        pattern = "/".join(dice.choices([*names, "*", "**", "a*", "?", "[ab]"], k=dice.randint(1, 3)))
+        rules = ignore.parse([pattern])
+        reaches = [link for link in links if any(ignore.ignored(rules, f"{link}/{tail}") for tail in tails)]
+        assert source.matching(found, pattern) == [*reaches, *["b/ab"] * ignore.ignored(rules, "b/ab")], pattern
+        counted += len(reaches)
+    assert 40 < counted < 200
 
 
 def test_a_clean_folder_is_named_by_the_last_commit_that_touched_it(service: Path) -> None:
