@@ -32,7 +32,8 @@
         # Nothing may keep a rollback waiting.
         release_backups: >-
           {{ lookup('slipway.platform.site') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
-        release_migrate_again: "{{ ([migrate_again | default('')] | flatten | join(',')).split(',') | map('trim') | select | list }}"
+        release_migrate_again: >-
+          {{ ([migrate_again | default('')] | flatten | join(',')).split(',') | map('trim') | select | list }}
         release_migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
         release_scope: "{{ __slipway_scope }}"
         release_admission: "{{ slipway.admission }}"

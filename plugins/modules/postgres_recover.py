@@ -31,7 +31,7 @@ options:
     type: str
     default: ""
   namespaces:
-    description: Namespaces of the services that use the server. Their migrations run again, as do those of each namespace that the server admits.
+    description: Namespaces whose migrations must run again, besides those that the server's network policies admit.
     type: list
     elements: str
     default: []

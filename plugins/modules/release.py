@@ -17,8 +17,8 @@ description:
   - Releasing the current set again creates no new revision, but reverts manual changes to its objects.
   - O(revision) rolls back to an earlier release, which becomes a new revision. A rollback runs no Jobs, because migrations are backward compatible and the
     older release does not know the newer schema.
-  - Records the migrations of each service in the ConfigMap C(slipway.migrations.<service>). Leaves one out if it has completed, and another one has
-    started since.
+  - Records the migrations of each service in the ConfigMap C(slipway.migrations.<service>).
+    Leaves one out if it has completed, and another one has started since.
   - The last 10 successful revisions are kept as Secrets of type C(slipway.platform/release.v1) in O(namespace), or C(slipway.platform/release.v2) if a
     revision needs several. They contain manifests, which refer to Secrets by name; a Secret with data is refused in O(definitions). Secrets from
     O(secret_files) are delivered separately and are never part of a revision.

@@ -2,8 +2,8 @@
 - name: Check that no migration is forced
   ansible.builtin.fail:
     msg: >-
-      migrate_again has no effect in a cluster that pulls its state; delete the Job of the migration there, and the controller starts it again
-      (docs/gitops.md)
+      migrate_again has no effect in a cluster that pulls its state; delete the Job of the migration there,
+      and the controller starts it again (docs/gitops.md)
   when: release_migrate_again | length > 0
 
 # Variables of a service become ConfigMaps, which everybody who reads the repository can read.

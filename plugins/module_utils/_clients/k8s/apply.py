@@ -156,9 +156,10 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
 
 
 def _note_migrations(client: Client, planned: Plan, request: Request, jobs: list[Item]) -> None:
-    """Record the Jobs that start. First those with a proof, also of the version that goes: an earlier release of Slipway has not recorded that one."""
+    """Record the Jobs that start, after those with a proof. An earlier Slipway has not recorded the old version's."""
     versions = (*(request.change.before if request.change else ()), *request.manifests)
-    migrations.note(client, request.namespace, planned.migrated, [*filter(planned.migrated.proof, versions), *(item.manifest for item in jobs)])
+    proven = filter(planned.migrated.proof, versions)
+    migrations.note(client, request.namespace, planned.migrated, [*proven, *(item.manifest for item in jobs)])
 
 
 def _wave(item: Item) -> int:
@@ -185,7 +186,8 @@ def _awaited(request: Request, outcomes: list[Outcome]) -> set[Key]:
     change = request.change
     if change is None:
         return {o.key for o in outcomes}
-    renewed = {(m["kind"], m["metadata"]["name"]) for m in request.manifests if change.renews(m) or (is_migration(m) and parts.service_of(m) in request.again)}
+    renewed = {(m["kind"], m["metadata"]["name"]) for m in request.manifests if change.renews(m)}
+    renewed |= {parts.id_of(m) for m in request.manifests if is_migration(m) and parts.service_of(m) in request.again}
     return {o.key for o in outcomes if (o.key.kind, o.key.name) in renewed or (o.after and change.owns(o.after) and parts.differs(o.before, o.after))}
 
 
@@ -321,8 +323,9 @@ def _stays(key: Key, live: Object) -> bool:
 
 
 def _leaving(planned: Plan, request: Request) -> list[str]:
-    """Return the services that leave the release. Nothing would clear their records if their data were replaced afterwards."""
-    going = [live for key, live in obsolete(planned).items() if key.kind in ("Deployment", "CronJob") and key not in request.keep]
+    """Return the services that leave the release. Nothing would clear their records after a later restore."""
+    pruned = [live for key, live in obsolete(planned).items() if key not in request.keep]
+    going = [live for live in pruned if live["kind"] in ("Deployment", "CronJob")]
     return sorted(set(map(parts.service_of, going)) - set(map(parts.service_of, request.manifests)) - {""})
 
 

@@ -41,7 +41,7 @@ def inputs_of(manifest: Object) -> str:
 
 
 def key_of(job: Object) -> str:
-    """Identify a migration: the name of its Job, which has a hash of image, command and settings, and after an @ its inputs, if it has any."""
+    """Identify a migration by its Job's name, which hashes image, command and settings. Its inputs follow an @."""
     return "@".join(filter(None, (job["metadata"]["name"], inputs_of(job))))
 
 
@@ -49,12 +49,18 @@ def left_out(service: str, command: str, check: bool = False) -> list[str]:
     """Return the lines for people about a superseded migration. ``command`` forces it, and has the word SERVICE."""
     verb, reason = "would be" if check else "is", "it has completed on this data, and another one has started since"
     forcing = service.join(command.rsplit("SERVICE", 1))
-    return [f"The migration of {service} {verb} left out: {reason}", f"  to run it anyway, release this version with: {forcing}"]
+    return [
+        f"The migration of {service} {verb} left out: {reason}",
+        f"  to run it anyway, release this version with: {forcing}",
+    ]
 
 
 @dataclass(frozen=True)
 class Known:
-    """The live ``jobs`` of a namespace, and the ``stored`` record of each service. ``again``: the services whose migration a person wants to run."""
+    """The live ``jobs`` of a namespace, and the ``stored`` record of each service.
+
+    ``again``: the services whose migration a person wants to run.
+    """
 
     jobs: Sequence[Object] = ()
     stored: Mapping[str, Record] = field(default_factory=dict)
@@ -62,14 +68,17 @@ class Known:
 
     @cached_property
     def records(self) -> dict[str, Record]:
-        """The stored records, and what the Jobs add: a run may have ended before its Job did, and earlier releases of Slipway kept no record."""
+        """The stored records, and what the Jobs add.
+
+        A run may have ended before its Job did, and earlier releases of Slipway kept no record.
+        """
         found = dict(self.stored)
-        for job in sorted(self._live, key=lambda each: (each["metadata"].get("creationTimestamp", ""), not _is_complete(each))):
+        for job in sorted(self._live, key=_age):
             found[service_of(job)] = _seen(found.get(service_of(job), ()), key_of(job), _is_complete(job))
         return found
 
     def starting(self, jobs: Iterable[Object]) -> dict[str, Record]:
-        """Return the records as they must be stored before these Jobs are applied. A Job with a proof counts as completed."""
+        """Return the records to store before these Jobs are applied. A Job with a proof counts as completed."""
         found = dict(self.records)
         for job in (each for each in jobs if is_migration(each) and not self._has(each)):
             record, key = found.get(service_of(job), ()), key_of(job)
@@ -91,7 +100,8 @@ class Known:
         if not is_migration(job):
             return False
         record, key = dict(self.records.get(service_of(job), ())), key_of(job)
-        return record.get(key, STARTED) != STARTED and not all(_alike(key, later) for later in list(record)[list(record).index(key) :])
+        since = list(record)[list(record).index(key) :] if record.get(key, STARTED) != STARTED else []
+        return not all(_alike(key, later) for later in since)
 
     def leaves_out(self, job: Object) -> bool:
         """Tell whether a release would run a migration if it were not superseded."""
@@ -122,9 +132,11 @@ class Known:
 def _started(record: Record, key: str) -> Record:
     if dict(record).get(key, STARTED) == STARTED:
         return _last(record, key, STARTED)
-    # An old migration that a person forces may undo the later ones. It keeps its place until it completes, so that it is left out again if it fails.
+    # An old migration that a person forces may undo the later ones.
+    # It keeps its place until it completes, so that it is left out again if it fails.
     place = list(dict(record)).index(key)
-    return (*record[:place], (key, REPEATED), *((later, state if _alike(key, later) else STARTED) for later, state in record[place + 1 :]))
+    since = [(later, state if _alike(key, later) else STARTED) for later, state in record[place + 1 :]]
+    return (*record[:place], (key, REPEATED), *since)
 
 
 def _alike(key: str, other: str) -> bool:
@@ -141,6 +153,11 @@ def _seen(record: Record, key: str, complete: bool) -> Record:
 
 def _last(record: Record, key: str, state: str) -> Record:
     return (*(entry for entry in record if entry[0] != key), (key, state))[-KEEP:]
+
+
+def _age(job: Object) -> tuple[str, bool]:
+    """Of two Jobs from the same second, one that has completed is the older."""
+    return job["metadata"].get("creationTimestamp", ""), not _is_complete(job)
 
 
 def _is_complete(job: Object) -> bool:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep the evidence by which migrated.py decides: the Jobs of migrations, and a ConfigMap with the record of each service.
+"""Keep the evidence by which migrated.py decides: the Jobs, and a ConfigMap with each service's record.
 
 Both speak of the data as it is. So whatever replaces a service's data calls ``forget`` first.
 """
@@ -82,15 +82,21 @@ def _name(service: str) -> str:
 
 
 def _manifest(namespace: str, service: str, record: Record) -> Object:
-    marks = {"labels": {labels.MANAGED: "slipway", _RECORD_OF: service}, "annotations": {stored.ANNOTATION: str(FORMAT.version)}}
+    metadata = {
+        "name": _name(service),
+        "namespace": namespace,
+        "labels": {labels.MANAGED: "slipway", _RECORD_OF: service},
+        "annotations": {stored.ANNOTATION: str(FORMAT.version)},
+    }
     text = "".join(f"{key} {state}\n" for key, state in record)
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": _name(service), "namespace": namespace, **marks}, "data": {_KEY: text}}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {_KEY: text}}
 
 
 def _parse(found: Object) -> Record:
     """A record with a line that can't be read says nothing, so each migration runs."""
     metadata = found["metadata"]
-    version, where = (metadata.get("annotations") or {}).get(stored.ANNOTATION), f"ConfigMap {metadata['namespace']}/{metadata['name']}"
+    version = (metadata.get("annotations") or {}).get(stored.ANNOTATION)
+    where = f"ConfigMap {metadata['namespace']}/{metadata['name']}"
     data: Mapping[str, str] = FORMAT.open(found.get("data") or {}, version, where)
     lines = [line.partition(" ") for line in data.get(_KEY, "").splitlines()]
     record = {key: state for key, _, state in lines}

@@ -22,8 +22,8 @@ _SERVED_WITHIN = 30.0  # seconds after a definition was created; a busy API serv
 class Request:
     """A set of manifests (from ``objects.flatten``) with the name ``name`` in ``namespace``. ``timeout``: seconds for the whole apply.
 
-    ``change``: the share of a release in the set. Without it, the apply writes and awaits every object, and keeps no record of migrations.
-    ``again``: the services whose migration no release may leave out.
+    ``change``: the share of a release in the set. Without it, the apply writes and awaits every object.
+    Only a release keeps the record of migrations. ``again``: the services whose migration it must run.
     """
 
     name: str
@@ -54,7 +54,8 @@ class Plan:
     """The manifests and the set's live members. ``recorded``: the scope in the set's parent; ``absent``: namespaces that do not exist.
 
     ``left``: live members that the apply leaves alone. They are not among the ``members``, and their manifests not among the ``items``.
-    A completed migration is among them if it makes a new one needless. ``migrated``: the evidence by which migrations were left out.
+    A completed migration is among them if it makes a new one needless.
+    ``migrated``: the evidence by which migrations were left out.
     """
 
     items: list[Item]
@@ -78,8 +79,10 @@ def plan(client: Client, request: Request) -> Plan:
     leaves = request.change.leaves if request.change else lambda _: False
     known = _migrated(client, request, members)
     proofs = {i.key: job for i in items if (job := known.proof(i.manifest))}
-    items = [i for i in items if not (leaves(i.manifest) or i.key in proofs or (request.change and known.leaves_out(i.manifest)))]
-    items = client.map(lambda i: i if request.check and known.forces(i.manifest) else _with_live(client, i, members, absent, request), items)
+    needless = {*proofs, *(i.key for i in items if request.change and known.leaves_out(i.manifest))}
+    items = [i for i in items if not leaves(i.manifest) and i.key not in needless]
+    anew = {i.key for i in items if request.check and known.forces(i.manifest)}  # a real run has deleted their Jobs
+    items = client.map(lambda i: i if i.key in anew else _with_live(client, i, members, absent, request), items)
     written = {item.key for item in items}
     left = {key: live for key, live in members.items() if key not in written and (leaves(live) or live in proofs.values())}
     members = {key: live for key, live in members.items() if key not in left}

@@ -82,7 +82,8 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
 
 def _forget_migrations(client: Client, servers: Servers, users: Mapping[Instance, Instance]) -> None:
     """A server without a claim gets a new, empty database."""
-    claims = {each["metadata"]["name"] for each in client.find(CLAIM, servers.namespace) if not each["metadata"].get("deletionTimestamp")}
+    found = [each["metadata"] for each in client.find(CLAIM, servers.namespace)]
+    claims = {each["name"] for each in found if not each.get("deletionTimestamp")}
     for user in (user for user, instance in users.items() if instance.name not in claims):
         migrations.forget(client, user.namespace, [user.service])
 

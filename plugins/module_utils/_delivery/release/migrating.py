@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Prepare the migrations of a release: name those that it leaves out, and let those run again that a person asks for."""
+"""Prepare the migrations of a release: name those that it leaves out, and let the forced ones run again."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def refuse_unknown(request: plan.Request) -> None:
 
 
 def prepare(client: Client, request: plan.Request, command: str, progress: Progress) -> None:
-    """Call this once for a release, before its first apply. ``command``: the one that forces a migration, with the word SERVICE."""
+    """Call this once for a release, before its first apply. ``command``: as in ``left_out``."""
     jobs = sorted(filter(is_migration, request.manifests), key=service_of)
     if not jobs:
         return

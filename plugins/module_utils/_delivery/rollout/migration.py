@@ -30,8 +30,14 @@ def pending(old: Sequence[Object], new: Sequence[Object], service: str) -> Objec
     return next((m for m in _added(old, new, service) if m["kind"] == "Job" and migrated.inputs_of(m) not in known), None)
 
 
-def coming(client: Client, request: plan.Request, old: Sequence[Object], new: Sequence[Object], service: str) -> Object | None:
-    """Return the ``pending`` Job, unless the release leaves it out: the tool of an old version can't even plan against a newer schema."""
+def coming(
+    client: Client,
+    request: plan.Request,
+    old: Sequence[Object],
+    new: Sequence[Object],
+    service: str,
+) -> Object | None:
+    """Return the ``pending`` Job, unless the release leaves it out: an old tool can't even plan on a newer schema."""
     job = pending(old, new, service)
     return None if job is None or migrations.look(client, request.namespace, request.again).leaves_out(job) else job
 

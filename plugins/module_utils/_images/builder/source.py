@@ -88,18 +88,19 @@ def identify(path: Path, containerfile: str) -> Source:
 
 
 def matching(source: Source, pattern: str) -> list[str]:
-    """Return the files that a line of a ``.containerignore`` would match, and the links through which it could match others."""
+    """Return the files that a line of a ``.containerignore`` would match, and the links that it could pass."""
     rules = ignore.parse([pattern])
-    return [name for name in source.files if ignore.ignored(rules, name) or (_may_be_folder(source, name) and ignore.passes(rules, name))]
+    passed = {name for name in source.files if _may_be_folder(source, name) and ignore.passes(rules, name)}
+    return [name for name in source.files if name in passed or ignore.ignored(rules, name)]
 
 
 def _may_be_folder(source: Source, name: str) -> bool:
-    """Tell whether a file is a link that may lead to a folder in the image. Only one to a file of the build is known not to."""
+    """Tell whether a file is a link that may lead to a folder in the image: all but those to a file of the source."""
     link = source.path / name
     if not link.is_symlink():
         return False
-    inside = not link.readlink().is_absolute() and link.is_file() and link.resolve().is_relative_to(source.path.resolve())
-    return not inside
+    to_file = link.is_file() and not link.readlink().is_absolute()
+    return not (to_file and link.resolve().is_relative_to(source.path.resolve()))
 
 
 def content_of(source: Source, files: Sequence[str]) -> str:

@@ -64,14 +64,16 @@ def read(client: Client, namespace: str, wanted: Collection[str], left_out: Coll
     web = {labels.of(each)[labels.NAME]: each for each in deployments if labels.of(labels.template(each)).get(labels.COMPONENT) == "service"}
     names = with_callees(wanted, policies, web.keys() - set(left_out))
     known = migrations.look(client, namespace)
-    first = {name: _migration(name, web[name], [each for each in jobs if not known.superseded(each)], deployments) for name in names}
+    jobs = [each for each in jobs if not known.superseded(each)]
+    first = {name: _migration(name, web[name], jobs, deployments) for name in names}
     serving = history.current(history.read(client, namespace, namespace)) if known.records else None
     old = {parts.service_of(each) for each in (serving.manifests if serving else ()) if known.superseded(each)}
     services = [twins.of_service(_original(client, namespace, name, web[name]), first[name]) for name in names]
     settings = _settings(client, services)
     hosts = {host for each in settings.values() if (host := host_of(each))}
     servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
-    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))}, [name for name in names if name in old and not first[name]])
+    skipped = [name for name in names if name in old and not first[name]]
+    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))}, skipped)
 
 
 def with_callees(wanted: Collection[str], policies: Sequence[Object], available: Collection[str]) -> list[str]:
