@@ -133,11 +133,10 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
     """Apply one wave after the other. Return the outcomes, and the objects that decide whether the apply succeeds."""
     outcomes: list[Outcome] = []
     awaited: set[Key] = set()
-    records = request.change is not None and not request.check
     for number in range(WORKLOADS + 1):
         part = [item for item in planned.items if _wave(item) == number]
-        if number == JOBS and records:
-            _note_migrations(client, planned, request, part)
+        if number == JOBS:
+            _note_starts(client, planned, request, part)
         if number == WORKLOADS and not request.check:
             _confirm(request)
             _pass_replicas(client, planned, request)
@@ -150,16 +149,21 @@ def _apply_waves(client: Client, planned: Plan, request: Request, say: Progress)
             client.forget_kinds()
         if number == FOUNDATIONS or (number == JOBS and request.wait):
             until_ready(client, _targets(part, done, awaited), group_of(request).selector, say)
-        if number == JOBS and records and any(is_migration(o.after) for o in done if o.after and o.key in awaited):
-            migrations.note(client, request.namespace, migrations.look(client, request.namespace))
+        if number == JOBS:
+            _note_ends(client, request, _targets(part, done, awaited))
     return outcomes, awaited
 
 
-def _note_migrations(client: Client, planned: Plan, request: Request, jobs: list[Item]) -> None:
+def _note_starts(client: Client, planned: Plan, request: Request, jobs: list[Item]) -> None:
     """Record the Jobs that start, after those with a proof. An earlier Slipway has not recorded the old version's."""
-    versions = (*(request.change.before if request.change else ()), *request.manifests)
-    proven = filter(planned.migrated.proof, versions)
-    migrations.note(client, request.namespace, planned.migrated, [*proven, *(item.manifest for item in jobs)])
+    if request.change and not request.check:
+        proven = filter(planned.migrated.proof, (*request.change.before, *request.manifests))
+        migrations.note(client, request.namespace, planned.migrated, [*proven, *(item.manifest for item in jobs)])
+
+
+def _note_ends(client: Client, request: Request, awaited: list[Target]) -> None:
+    if request.change and any(target.live and is_migration(target.live) for target in awaited):
+        migrations.note(client, request.namespace, migrations.look(client, request.namespace))
 
 
 def _wave(item: Item) -> int:

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.appl
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEFINITION, NAMESPACE, Key, Kind, Object, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import Change
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import Change, service_of
 
 _SERVED_WITHIN = 30.0  # seconds after a definition was created; a busy API server needs a few
 
@@ -78,13 +78,11 @@ def plan(client: Client, request: Request) -> Plan:
     members = group.members(client, recorded, kinds) if recorded else {}
     leaves = request.change.leaves if request.change else lambda _: False
     known = _migrated(client, request, members)
-    proofs = {i.key: job for i in items if (job := known.proof(i.manifest))}
-    needless = {*proofs, *(i.key for i in items if request.change and known.leaves_out(i.manifest))}
-    items = [i for i in items if not leaves(i.manifest) and i.key not in needless]
-    anew = {i.key for i in items if request.check and known.forces(i.manifest)}  # a real run has deleted their Jobs
-    items = client.map(lambda i: i if i.key in anew else _with_live(client, i, members, absent, request), items)
+    proofs = [known.proof(i.manifest) for i in items]
+    items = [i for i in items if not leaves(i.manifest) and not _needless(i.manifest, known, request)]
+    items = client.map(lambda i: _with_live(client, i, members, absent, request), items)
     written = {item.key for item in items}
-    left = {key: live for key, live in members.items() if key not in written and (leaves(live) or live in proofs.values())}
+    left = {key: live for key, live in members.items() if key not in written and (leaves(live) or live in proofs)}
     members = {key: live for key, live in members.items() if key not in left}
     return Plan(items, members, recorded, Scope(frozenset(k.group_kind for k in kinds), namespaces), absent, left, known)
 
@@ -108,6 +106,10 @@ def _migrated(client: Client, request: Request, members: Mapping[Key, Object]) -
     jobs = [live for key, live in members.items() if (key.kind, key.namespace) == ("Job", request.namespace)]
     matters = request.change and any(map(is_migration, (*request.manifests, *jobs)))
     return Known(jobs, migrations.records(client, request.namespace) if matters else {}, request.again)
+
+
+def _needless(manifest: Object, known: Known, request: Request) -> bool:
+    return bool(known.proof(manifest) or (request.change and known.leaves_out(manifest)))
 
 
 def _items(client: Client, request: Request, group: ApplySet) -> list[Item]:
@@ -164,6 +166,8 @@ def _defined(manifests: Iterable[Object]) -> dict[tuple[str, str], Kind]:
 
 
 def _with_live(client: Client, item: Item, members: Mapping[Key, Object], absent: frozenset[str], request: Request) -> Item:
+    if request.check and is_migration(item.manifest) and service_of(item.manifest) in request.again:
+        return item  # a real run has deleted the Job by now
     live = members.get(item.key)
     if live is None and item.kind is not None and item.key.namespace not in absent:
         # The object is not a member yet, but may already exist and is about to join the set.
