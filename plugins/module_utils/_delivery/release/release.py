@@ -148,7 +148,8 @@ def advising(way_back: str | None) -> Iterator[None]:
     try:
         yield
     except SlipwayError as error:
-        if way_back and "revision" in error.facts:
+        # A migration that runs again, by force or after a restore, has no revision of its own.
+        if way_back and ("revision" in error.facts or "-migrate-" in str(error.facts.get("object"))):
             raise type(error)(f"{error.message}\n  {way_back}", **error.facts) from None
         raise
 

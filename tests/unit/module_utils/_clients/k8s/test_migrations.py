@@ -165,7 +165,8 @@ def test_an_old_migration_runs_only_by_force_and_its_failure_blocks_nothing(clus
     assert "did you mean `hello`?" in cluster.module("release", definitions=first, migrate_again=["helo"])["msg"]
     assert len(cluster.api.writes()) == writes
     cluster.broken = True
-    assert cluster.release(first, again=["hello"])
+    failed = cluster.module("release", definitions=first, migrate_again=["hello"], way_back="To return: restore")
+    assert failed["msg"].endswith("To return: restore")
     cluster.broken = False
     assert (cluster.release(first), cluster.left_out(), migrations.read(cluster.client, "hello")) == (False, True, [])
     assert [cluster.release(first, again=["hello"]), cluster.release(first, again=["hello"]), cluster.release(first)] == [True, True, False]
