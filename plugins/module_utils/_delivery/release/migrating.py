@@ -4,21 +4,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import is_migration, left_out
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 
 COMMAND = "site.yml -e migrate_again=SERVICE"
 
 
-def refuse_unknown(request: plan.Request) -> None:
+def refuse_unknown(again: Iterable[str], manifests: Iterable[Object]) -> None:
     """Raise ``InvalidInput`` if a service whose migration must run again has none."""
-    migrating = sorted({service_of(each) for each in request.manifests if is_migration(each)})
-    for name in sorted(request.again.difference(migrating)):
+    migrating = sorted({service_of(each) for each in manifests if is_migration(each)})
+    for name in sorted(set(again).difference(migrating)):
         advice = did_you_mean(name, migrating) or "no service has one"
         raise InvalidInput(f"migrate_again: {name!r} is not a service with a migration in this release; {advice}")
 

@@ -59,7 +59,7 @@ def release_request(params: Mapping[str, Any], check: bool) -> releases.Request:
     secrets = read_secrets(params["secret_files"], params["namespace"], check)
     request = _request({**params, "prune": True, "wait": True}, read_manifests(params["definitions"], params["src"]), check)
     request = replace(request, again=frozenset(map(str, params.get("migrate_again") or ())))
-    migrating.refuse_unknown(request)
+    migrating.refuse_unknown(request.again, request.manifests)
     forcing = params.get("migrate_command") or migrating.COMMAND
     return releases.Request(request, tuple(secrets), params.get("revision") or "", params.get("author") or "", forcing)
 

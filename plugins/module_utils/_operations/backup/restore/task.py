@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.migrating import refuse_unknown
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments, notes
@@ -74,6 +75,7 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
+    refuse_unknown(params.get("migrate_again") or (), params["release"])
     context = context_of(params["site"], progress, with_store=False)
     revisions = _revisions(context) if context.kubeconfig.is_file() else []
     wanted = save.migrating(revisions, params["release"], declared(context.results), _known(context, params) if revisions else None)
