@@ -1,5 +1,6 @@
 ---
 # ansible-playbook slipway.platform.new -e path=shop [-e service=shop] [-e owner=acme -e repository=shop [-e owner_id=123 -e repository_id=456]]
+#   -e environments=local   only the environment local; add_aws.yml adds the others later
 # Writes a new project into the folder: inventories, a first service, pipelines, and the policies of their role on AWS. Files that exist are never changed.
 - name: Write a new project
   hosts: localhost
@@ -10,6 +11,7 @@
       slipway.platform.project:
         path: "{{ path | default('') }}"
         service: "{{ service | default('') }}"
+        environments: "{{ environments | default('all') }}"
         owner: "{{ owner | default('') | string }}"
         repository: "{{ repository | default('') | string }}"
         owner_id: "{{ owner_id | default('') | string }}"

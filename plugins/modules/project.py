@@ -25,6 +25,19 @@ options:
     description: Name of the first service, which is also that of its image, namespace and host. If empty, the folder's name.
     type: str
     default: ""
+  environments:
+    description:
+      - V(local) leaves out dev, stage, prod and the pipelines.
+      - V(aws) adds these to such a project, unless it has C(inventories/prod/hosts.yml).
+        O(service) then only names their namespaces.
+    type: str
+    choices: [all, local, aws]
+    default: all
+  services:
+    description: With O(environments=aws), the items of C(slipway_services) in local, whose names and sources are taken.
+    type: list
+    elements: dict
+    default: []
   owner:
     description: Organization or user that owns the project's repository on GitHub, or its group on GitLab, such as C(acme) or C(acme/platform).
     type: str

@@ -25,7 +25,12 @@ TABLE = "STAGES of _environment/model/stages.py"
 BEGIN, END, RESULTS = "begin.yml", "end.yml", "save_results.yml"
 FILES = [path for path in sorted(PLAYBOOKS.glob("*.yml")) if path.name != "vars.yml"]
 PLAYS = [(path, play) for path in FILES for play in load_yaml(path) if "hosts" in play]
-WITHOUT_ENVIRONMENT = {"Sign a statement for the audit", "Write a new project", "Finish the failover"}
+WITHOUT_ENVIRONMENT = {
+    "Sign a statement for the audit",
+    "Write a new project",
+    "Add dev, stage, prod and the pipelines",
+    "Finish the failover",
+}
 KEEP_NO_RESULT = {"render", "rollout", "teardown"}
 """Their roles leave no result that a later run could use."""
 BEFORE_ANY_CHANGE = {

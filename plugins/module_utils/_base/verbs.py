@@ -231,6 +231,13 @@ _RESTORE = {
 _CLONE = {"from": Option("ENVIRONMENT", "the environment whose data is copied"), **_PART, **_ASKED, **_CHECK}
 _DRILL = {"key": _STORE["key"], "deadline": Option("SECONDS", "the time limit for restoring")}
 _SLEEP = {"deadline": Option("SECONDS", "wait so long for running jobs"), "scheduled": Option("", "follow the hours of the inventory instead"), **_RUN}
+_REPOSITORY = {
+    "owner": Option("NAME", "the organization or group of the repository that the pipeline's role trusts"),
+    "repository": Option("NAME", "the name of that repository"),
+    "owner-id": Option("NUMBER", "GitHub's number of the owner"),
+    "repository-id": Option("NUMBER", "GitHub's number of the repository"),
+    **_RUN,
+}
 SECRET = {"list": "[SERVICE]", "set": "[SERVICE] NAME", "unset": "[SERVICE] NAME", "import": "[SERVICE]"}
 """The words after ``secret``."""
 _IMAGE = "registry.example.com/{service}:v1.4.0-rc.1"
@@ -347,6 +354,14 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
     },
     "Environment": {
         "add-prod": Verb("", "add local-stage and local-prod to the embedded cluster of local", {}, ["add-prod"], most=0),
+        "add-aws": Verb(
+            "",
+            "add dev, stage and prod on AWS, and pipelines, to a project that has only local",
+            _REPOSITORY,
+            ["add-aws --owner acme --repository shop"],
+            [Play("add_aws")],
+            most=0,
+        ),
         "sleep": Verb("", "stop the services, their jobs and their databases", _SLEEP, ["sleep"], [Play("sleep")], most=0),
         "wake": Verb("", "start them again", _RUN, ["wake"], [Play("wake")], most=0),
         "teardown": Verb("", "remove the environment", _TEARDOWN, ["teardown --check"], [Play("teardown")], most=0),

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 DOCUMENTATION = "https://example.org/slipway/platform/docs"
@@ -17,6 +17,8 @@ LAST = "ansible.cfg"
 """Written last: a folder with this file has a complete project."""
 GUESTS = {"local-stage": "stage", "local-prod": "prod"}
 """The environments on the cluster of local, each with its label before local's domain."""
+
+ON_AWS = ("dev", "stage", "prod")
 
 _SAMPLE = re.compile(r"\bhello\b")
 _TEMPLATE = "examples/project"
@@ -32,6 +34,12 @@ _EDITS: dict[str, tuple[tuple[re.Pattern[str], str], ...]] = {
     LAST: ((re.compile(r"^collections_path\b.*\n", re.MULTILINE), ""),),
     ".gitignore": ((re.compile(r"\n# Only in this checkout.*", re.DOTALL), ""),),
 }
+_SMALL = (
+    (re.compile(r"^\| `(\.gitlab-ci|scripts/).*\n", re.MULTILINE), ""),
+    (re.compile(r"; `local`, .* are links to them"), "; `local` is a link to one"),
+    (re.compile("(?=Before the first run on AWS)"), "`./slipway local add-aws` adds dev, stage, prod and pipelines.\n"),
+)
+"""The README of a project that has only local."""
 _PYTHON = "# Python packages for slipway.platform, in the versions that it was tested with.\n"
 
 
@@ -55,6 +63,20 @@ def files(collection: Path, name: str) -> list[File]:
         *(_read(collection / own, own) for own in ("slipway", ".gitattributes", ".gitignore", LAST)),
     ]
     return _named(found, name)
+
+
+def is_of_aws(file: File) -> bool:
+    """Tell whether a file belongs to dev, stage, prod or the pipelines, which a small project gets later."""
+    first, _, rest = file.path.partition("/")
+    if first == "inventories":
+        return rest.partition("/")[0] not in ("local", "none.yml")
+    return first in (*ON_AWS, ".github", ".gitlab-ci.yml", "scripts")
+
+
+def small(found: Sequence[File]) -> list[File]:
+    """Return the files of a project that has only local."""
+    kept = [file for file in found if not is_of_aws(file)]
+    return [replace(file, text=_edited(file.text, _SMALL)) if file.path == "README.md" else file for file in kept]
 
 
 def of_guests(collection: Path, namespace: str) -> list[File]:
@@ -84,9 +106,14 @@ def _read(source: Path, path: str) -> File:
     text = source.read_text(encoding="utf-8")
     for begin, edits in _EDITS.items():
         if path.startswith(begin):
-            for pattern, replacement in edits:
-                text = pattern.sub(replacement, text)
+            text = _edited(text, edits)
     return File(path, text, 0o755 if source.stat().st_mode & 0o100 else 0o644)
+
+
+def _edited(text: str, edits: Sequence[tuple[re.Pattern[str], str]]) -> str:
+    for pattern, replacement in edits:
+        text = pattern.sub(replacement, text)
+    return text
 
 
 def _pinned(requirements: str, lock: str) -> str:

@@ -15,8 +15,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import names, reservation, trust
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import LAST, File, files
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import aws, names, reservation, trust
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import LAST, File, files, small
+
+_MADE = {
+    "all": "a new project: the service {}, the environments local, dev, stage and prod, and pipelines",
+    "local": "a new project: the service {}, and the environment local",
+    "aws": "the environments dev, stage and prod with the services of local, and pipelines for GitLab and GitHub",
+}
 
 
 @dataclass(frozen=True)
@@ -38,20 +44,30 @@ def project(params: dict[str, Any], check_mode: bool, progress: Progress, starte
     if not params["path"]:
         raise InvalidInput("name the folder of the project, such as -e path=shop")
     folder = (started.folder / params["path"]).resolve()
-    if os.path.lexists(folder / LAST):
-        progress(f"{folder} already has a project (its {LAST}), so nothing is written")
+    kind = params["environments"] or "all"
+    last = aws.LAST if kind == "aws" else LAST
+    if os.path.lexists(folder / last):
+        progress(f"{folder} already has {'prod' if kind == 'aws' else 'a project'} (its {last}), so nothing is written")
         return Result(str(folder), [], [])
     repository = trust.read(params)
+    if repository and kind == "local":
+        raise InvalidInput("only a pipeline needs the repository: give its options to ./slipway local add-aws instead")
     name = names.check(params["service"] or folder.name, bool(params["service"]))
     wanted = trust.filled(files(started.collection, name), repository)
+    if kind != "all":
+        wanted = aws.added(wanted, folder, params["services"]) if kind == "aws" else small(wanted)
     if blocked := next(_blocked(folder, wanted), None):
         raise InvalidInput(f"{blocked} is a file, and the project needs a folder there: rename it, or choose another path", path=str(blocked))
-    wanted = reservation.filled(wanted, name, reservation.choose(folder, reserve=not check_mode))
+    if kind != "aws":
+        wanted = reservation.filled(wanted, name, reservation.choose(folder, reserve=not check_mode))
     missing = [file for file in wanted if not os.path.lexists(folder / file.path)]
     kept = [file.path for file in wanted if file not in missing and not _same(folder / file.path, file)]
     if not check_mode:
         write(folder, missing)
-    for line in (*trust.notes(repository), *_lines(folder, started, kept, check_mode)):
+    progress(f"{folder} {'would get' if check_mode else 'has'} {_MADE[kind].format(name)}")
+    notes = [f"kept as they were: {', '.join(kept)}"] if kept else []
+    notes += [] if kind == "local" else trust.notes(repository)
+    for line in (*notes, *(() if check_mode else _next_steps(folder, started, kind))):
         progress(line)
     return Result(str(folder), [file.path for file in missing], kept, [diff(file) for file in missing])
 
@@ -85,13 +101,14 @@ def diff(file: File) -> dict[str, str]:
     return {"before_header": file.path, "after_header": file.path, "before": "", "after": f"-> {file.text}\n" if file.link else file.text}
 
 
-def _lines(folder: Path, started: Started, kept: Sequence[str], check_mode: bool) -> Iterator[str]:
-    """Yield what the user should know and type next."""
-    if kept:
-        yield f"kept as they were: {', '.join(kept)}"
-    if not check_mode:
-        yield f"{folder} has a new project. Next:"
-        if folder != started.folder.resolve():
-            yield f"  cd {shlex.quote(os.path.relpath(folder, started.folder))}"
-        yield "  pip install --requirement requirements.txt"
-        yield "  ./slipway local deploy"
+def _next_steps(folder: Path, started: Started, kind: str) -> Iterator[str]:
+    yield "Next:"
+    if kind == "aws":
+        yield "  name your accounts and domains in inventories/nonprod.yml and inventories/*/group_vars/all.yml"
+        yield "  add there the other settings of local's services: variables, hosts, secrets and resources"
+        yield "  ./slipway dev deploy --check"
+        return
+    if folder != started.folder.resolve():
+        yield f"  cd {shlex.quote(os.path.relpath(folder, started.folder))}"
+    yield "  pip install --requirement requirements.txt"
+    yield "  ./slipway local deploy"

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import reservation
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION
@@ -25,8 +25,15 @@ def _own_reservations(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pyt
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path_factory.mktemp("data")))
 
 
-def write(folder: Path, path: str, service: str = "", check_mode: bool = False, told: list[str] | None = None) -> Result:
-    params = {**dict.fromkeys(documented.options("project"), ""), "path": path, "service": service}
+def write(
+    folder: Path,
+    path: str,
+    service: str = "",
+    check_mode: bool = False,
+    told: list[str] | None = None,
+    **more,
+) -> Result:
+    params = {**dict.fromkeys(documented.options("project"), ""), "path": path, "service": service, **more}
     return project(params, check_mode, (told if told is not None else []).append, Started(folder, CHECKOUT, ()))
 
 
@@ -46,6 +53,44 @@ def test_nothing_of_the_sample_or_the_checkout_is_left(tmp_path: Path) -> None:
     assert load_yaml(CHECKOUT / "galaxy.yml")["documentation"] == DOCUMENTATION
     for link in re.findall(rf"{re.escape(DOCUMENTATION)}/([\w./-]+\w)", "\n".join(found.values())):
         assert (CHECKOUT / "docs" / link).exists(), f"a new project names {link}, which is no page"
+
+
+def test_a_small_project_grows_into_a_whole_one(tmp_path: Path) -> None:
+    told: list[str] = []
+    write(tmp_path, "whole", "shop", owner="acme", repository="shop")
+    write(tmp_path, "small", "shop", told=told, environments="local")
+    assert told[0].endswith("small has a new project: the service shop, and the environment local")
+    assert sorted(path.name for path in (tmp_path / "small/inventories").iterdir()) == ["local", "none.yml"]
+    assert not re.search(r"\.github|scripts/|`dev`", str(content(tmp_path / "small")))
+    services = load_yaml(tmp_path / "small/inventories/local/group_vars/all.yml")["slipway_services"]
+    more = {"environments": "aws", "services": services, "owner": "acme", "repository": "shop"}
+    assert write(tmp_path, "small", "shop", check_mode=True, **more) == write(tmp_path, "small", "shop", **more)
+    small, whole = content(tmp_path / "small"), content(tmp_path / "whole")
+    differing = {path for path in {*small, *whole} if small.get(path) != whole.get(path)}
+    assert differing == {"README.md", "inventories/local/group_vars/all.yml"}
+    (tmp_path / "small/.gitlab-ci.yml").unlink()
+    assert not write(tmp_path, "small", "shop", **more).changed
+
+
+def test_later_environments_get_the_services_of_local_without_its_settings(tmp_path: Path) -> None:
+    write(tmp_path, "shop", environments="local")
+    services = [
+        {"name": "api", "source": f"{tmp_path}/shop/my apps/api", "replicas": 2, "variables": {"DEBUG": "1"}},
+        {"source": "on", "replicas": 1},
+    ]
+    write(tmp_path, "shop", environments="aws", services=services)
+    found = load_yaml(tmp_path / "shop/inventories/prod/group_vars/all.yml")["slipway_services"]
+    assert found == [{"name": "api", "source": "my apps/api", "replicas": 3}, {"source": "on", "replicas": 1}]
+
+
+def test_later_environments_do_not_mix_with_the_users_own(tmp_path: Path) -> None:
+    write(tmp_path, "shop", environments="local")
+    (tmp_path / "shop/inventories/dev").mkdir()
+    (tmp_path / "shop/inventories/dev/hosts.ini").touch()
+    before = content(tmp_path)
+    with pytest.raises(Conflict, match="inventories/dev is an environment"):
+        write(tmp_path, "shop", environments="aws", services=[{"source": "shop"}])
+    assert content(tmp_path) == before
 
 
 def test_each_environment_has_the_service_and_the_settings_of_the_collections_own(tmp_path: Path) -> None:
