@@ -172,7 +172,10 @@ class Context:
         binding = self.binding(resource)
         known = {"host": binding.backing.host, "port": binding.backing.port, **dict.fromkeys(("name", "database", "vhost", "bucket"), binding.database)}
         text = TYPES[resource.type].outputs[output].text
-        value = text.format(**known) if text else known.get(output)
+        if text and "{database}" in text and not binding.database:
+            advice = "add `database` to it, or use the other outputs"
+            raise InvalidInput(f"the binding of {self.name}.{resource.name} names no database for `{output}`: {advice}")
+        value = text.format(**known, binding=f"{BINDING_ROOT}/{resource.name}") if text else known.get(output)
         if value is not None:
             return str(value)
         key = TYPES[resource.type].outputs[output].key

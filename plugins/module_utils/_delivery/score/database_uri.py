@@ -20,9 +20,10 @@ _OWN_WAYS = (_OF_LIBPQ, "NODE_EXTRA_CA_CERTS")
 
 
 def used(context: Context, container: Container) -> list[str]:
-    """Return the databases whose URI is in a variable or a file of the container."""
+    """Return the databases whose URI or address for JDBC is in a variable or a file of the container."""
     templates = [*container.variables.values(), *(file.content for file in container.files if file.content)]
-    return sorted({name for template in templates for part in template.parts if (name := _database(context, part))})
+    parts = (part for template in templates for part in template.parts)
+    return sorted({name for part in parts if (name := _database(context, part) or _database(context, part, "jdbc"))})
 
 
 def completed(context: Context, container: Container, variables: Mapping[str, Template]) -> dict[str, Template]:
@@ -42,9 +43,9 @@ def completed(context: Context, container: Container, variables: Mapping[str, Te
     return ({_OF_LIBPQ: literal(_authority(in_files[0]))} if in_files else {}) | {name: complete(template) for name, template in variables.items()}
 
 
-def _database(context: Context, part: str | Reference) -> str:
-    """Return the resource if the part is the URI of a database that the platform creates, else ""."""
-    if isinstance(part, str) or part.path[0] != "resources" or part.path[2:] != ("uri",) or part.path[1] in context.provided:
+def _database(context: Context, part: str | Reference, output: str = "uri") -> str:
+    """Return the resource if the part is this output of a database that the platform creates, else ""."""
+    if isinstance(part, str) or part.path[0] != "resources" or part.path[2:] != (output,) or part.path[1] in context.provided:
         return ""
     return part.path[1] if context.workload.resources[part.path[1]].type == "postgres" else ""
 

@@ -12,13 +12,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.w
 
 
 def resolved(context: Context, container: Container, probe: Probe | None) -> Probe | None:
-    """Return the probe with its placeholders filled in, and with the host of a route unless it names one."""
+    """Return the probe with its placeholders filled in, a port's number, and the headers that the gateway sends."""
     if probe is None or "httpGet" not in probe.handler:
         return probe
-    request = probe.handler["httpGet"]
+    request = dict(probe.handler["httpGet"])
+    request["port"] = {port.name: port.target for port in context.workload.ports}.get(request["port"], request["port"])
     headers = [{**header, "value": _text(context, header["value"])} for header in request.get("httpHeaders", ())]
-    if all(header["name"].lower() != "host" for header in headers) and (host := _host(context, container, request["port"])):
-        headers.insert(0, {"name": "Host", "value": host})
+    if host := _host(context, container, request["port"]):
+        # A program that forces HTTPS would answer with a redirect, which the kubelet takes for health.
+        usual, named = {"Host": host, "X-Forwarded-Proto": "https"}, {header["name"].lower() for header in headers}
+        headers[:0] = [{"name": name, "value": value} for name, value in usual.items() if name.lower() not in named]
     return replace(probe, handler={"httpGet": {**request, "path": _text(context, request["path"]), **({"httpHeaders": headers} if headers else {})}})
 
 

@@ -18,7 +18,7 @@ class Output:
     """A value that a resource provides. ``key`` is the entry of its Secret, if the value can come from there.
 
     Secret outputs are always references to that entry. Others are written into the manifest if their value is known. ``text`` is such a value, in which
-    ``{host}`` and ``{port}`` stand for those of the resource.
+    ``{host}``, ``{port}`` and ``{database}`` stand for those of the resource, and ``{binding}`` for its folder.
     """
 
     secret: bool = False
@@ -51,6 +51,10 @@ _SERVER = {
 }
 """Outputs of every server with a login."""
 _DATABASE = {**_SERVER, "name": Output(key="database"), "database": Output(key="database")}
+_VERIFIED = "sslmode=verify-full&sslrootcert={binding}/ca.crt"
+_POSTGRES = {**_DATABASE, "jdbc": Output(text="jdbc:postgresql://{host}:{port}/{database}?" + _VERIFIED)}
+# MariaDB's driver takes MySQL's scheme only with this parameter, which MySQL's driver ignores.
+_MYSQL = {**_DATABASE, "jdbc": Output(text="jdbc:mysql://{host}:{port}/{database}?permitMysqlScheme=true")}
 _EXTENSIONS: Schema = {
     "type": "array",
     "items": text("the name of an extension in lower case, for example pg_trgm", pattern=r"^[a-z][a-z0-9_-]{0,62}$"),
@@ -62,9 +66,9 @@ _PORT: Schema = {"type": ["integer", "string"], "x-expected": "the number or the
 TYPES: dict[str, ResourceType] = {
     kind.name: kind
     for kind in (
-        ResourceType("postgres", binding="postgresql", params=mapping({"extensions": _EXTENSIONS}), outputs=_DATABASE),
+        ResourceType("postgres", binding="postgresql", params=mapping({"extensions": _EXTENSIONS}), outputs=_POSTGRES),
         ResourceType("redis", binding="redis", outputs=_SERVER, server_classes=("persistent",)),
-        ResourceType("mysql", binding="mysql", outputs=_DATABASE),
+        ResourceType("mysql", binding="mysql", outputs=_MYSQL),
         ResourceType("amqp", binding="amqp", outputs={**_SERVER, "vhost": Output(key="vhost")}),
         ResourceType(
             "s3",

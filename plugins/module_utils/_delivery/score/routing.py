@@ -19,6 +19,7 @@ _IGNORED = {
     ("openshift", "bodyLimit"): "OpenShift's router limits no bodies; let the service refuse large ones",
 }
 """By the provider of the gateway, the params that it can't honour."""
+_NO_GRPC = "the gateway speaks HTTP/1.1 to services, so gRPC fails on this route; serve gRPC-Web or Connect there"
 
 
 def routes(context: Context) -> list[Manifest]:
@@ -66,6 +67,8 @@ def warnings(context: Context) -> Iterator[str]:
         for key in context.workload.resources[route.resource].params:
             if reason := _IGNORED.get((gateway.provider, key)):
                 yield f"{where}.{key} has no effect here: {reason}"
+        if route.port.name == "grpc" and gateway.provider != "existing":  # Istio's gateway goes by that name
+            yield f"{where}.port: {_NO_GRPC}"
         known = next((each for each in gateway.limits if (each["host"], each["path"]) == (route.host, route.path)), {})
         if gateway.provider == "local" and any(wanted[name] != known.get(name, 0) for name in ("seconds", "bytes")):
             yield f"{where}: the gateway still has other values of timeoutSeconds or bodyLimit; after this run, run site.yml with --tags ingress"

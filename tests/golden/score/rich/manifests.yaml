@@ -648,6 +648,8 @@ spec:
             httpHeaders:
             - name: Host
               value: hello.localhost
+            - name: X-Forwarded-Proto
+              value: https
           periodSeconds: 2
           timeoutSeconds: 2
           failureThreshold: 15
@@ -658,6 +660,8 @@ spec:
             httpHeaders:
             - name: Host
               value: hello.localhost
+            - name: X-Forwarded-Proto
+              value: https
             - name: X-Probe
               value: '1'
           periodSeconds: 3
@@ -670,6 +674,8 @@ spec:
             httpHeaders:
             - name: Host
               value: hello.localhost
+            - name: X-Forwarded-Proto
+              value: https
           periodSeconds: 10
           timeoutSeconds: 3
           failureThreshold: 3

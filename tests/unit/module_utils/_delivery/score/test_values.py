@@ -20,6 +20,7 @@ from support.score import POSTGRES, render, write
 from support.tree import CHECKOUT
 
 ROUTED = {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}}
+HTTPS = {"X-Forwarded-Proto": "https"}
 DATABASES = {"db": {"type": "postgres"}, "other": {"type": "postgres"}}
 STORED = "postgresql://u:p@db/{}?sslmode=verify-full"
 PLANTED = "planted-pa55word"
@@ -44,6 +45,7 @@ def containers(item: dict[str, Any]) -> list[dict[str, Any]]:
     """Return the containers of all pods, each with ``seen``: its variables as the kubelet makes them, and ``folders``: its volumes by path."""
     wanted = info(item).resources
     bindings = [{**each, "secret": f"hello-{each['resource']}", "version": "1"} for each in wanted["postgres"]]
+    bindings = [{**each, "database": f"hello_{each['resource']}"} for each in bindings]
     secrets = [{"secret": each["name"], **each["deliver"], "version": "1"} for each in wanted["secret"]]
     manifests = render([item], bindings=[{**POSTGRES, "bindings": bindings}], secrets=secrets).definitions
     maps = {each["metadata"]["name"]: each.get("data", {}) for each in manifests if each["kind"] == "ConfigMap"}
@@ -106,11 +108,16 @@ def test_the_lines_that_a_new_project_suggests_work_as_they_are(tmp_path: Path) 
 @pytest.mark.parametrize(
     ("given", "resources", "sent"),
     [
-        ({}, ROUTED, {"Host": "hello.localhost"}),
-        ({"port": 9090}, ROUTED, {"Host": "hello.localhost"}),
+        ({}, ROUTED, {"Host": "hello.localhost", **HTTPS}),
+        ({"port": 9090}, ROUTED, {"Host": "hello.localhost", **HTTPS}),
+        (
+            {"httpHeaders": [{"name": "x-forwarded-proto", "value": "http"}]},
+            ROUTED,
+            {"Host": "hello.localhost", "x-forwarded-proto": "http"},
+        ),
         ({}, {}, {}),
-        ({"host": "a.${resources.dns.host}"}, ROUTED, {"Host": "a.hello.localhost"}),
-        ({"httpHeaders": [{"name": "host", "value": "${metadata.name}"}, {"name": "A", "value": "$$${x"}]}, ROUTED, {"host": "hello", "A": "$$${x"}),
+        ({"host": "a.${resources.dns.host}"}, ROUTED, {"Host": "a.hello.localhost", **HTTPS}),
+        ({"httpHeaders": [{"name": "host", "value": "${metadata.name}"}, {"name": "A", "value": "$$${x"}]}, ROUTED, {"host": "hello", "A": "$$${x", **HTTPS}),
     ],
 )
 def test_the_headers_of_a_probe(tmp_path: Path, given: dict[str, Any], resources: dict[str, Any], sent: dict[str, str]) -> None:
@@ -118,6 +125,35 @@ def test_the_headers_of_a_probe(tmp_path: Path, given: dict[str, Any], resources
     web = containers(service(tmp_path, {"startupProbe": probe}, resources, readinessProbe=probe, livenessProbe=probe))[1]
     for kind in ("startupProbe", "readinessProbe", "livenessProbe"):
         assert {each["name"]: each["value"] for each in web[kind]["httpGet"].get("httpHeaders", ())} == sent
+
+
+def test_a_probe_takes_the_name_of_a_port(tmp_path: Path) -> None:
+    probe = {"httpGet": {"path": "/", "port": "http"}}
+    web = containers(service(tmp_path, {"startupProbe": probe}, ROUTED, readinessProbe=probe, livenessProbe=probe))[1]
+    assert [web[f"{kind}Probe"]["httpGet"]["port"] for kind in ("startup", "readiness", "liveness")] == [8080] * 3
+
+
+@pytest.mark.parametrize(("port", "said"), [("htp", "mean `http`"), ("8080", "without quotes"), (0, "1 to 65535")])
+def test_a_probe_with_an_unknown_port_is_refused(tmp_path: Path, port: Any, said: str) -> None:
+    with pytest.raises(InvalidInput, match=said):
+        info(service(tmp_path, readinessProbe={"httpGet": {"path": "/", "port": port}}))
+
+
+def test_the_address_for_jdbc_names_an_authority_that_the_container_has(tmp_path: Path) -> None:
+    variables = {"variables": {"URL": "${resources.other.jdbc}"}}
+    for each in containers(service(tmp_path, None, DATABASES, helper=variables, **variables)):
+        address, _, options = each["seen"]["URL"].partition("?")
+        assert re.fullmatch(r"jdbc:postgresql://[\w.-]+:5432/hello_other", address)
+        assert options == "sslmode=verify-full&sslrootcert=/bindings/other/ca.crt"
+        assert "/bindings/other" in each["folders"]
+
+
+@pytest.mark.parametrize("name", ["grpc", "http"])
+def test_a_route_to_grpc_gets_a_warning(tmp_path: Path, name: str) -> None:
+    item = service(tmp_path, None, ROUTED)
+    file = next(tmp_path.rglob("score.yaml"))
+    file.write_text(file.read_text().replace("http", name))
+    assert any("gRPC fails on this route" in each for each in render([item]).warnings) == (name == "grpc")
 
 
 def test_variables_take_values_of_the_pod(tmp_path: Path) -> None:
