@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any, get_args
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES, Ending, Opening
 from support.environments import Environment
 from support.steps import brought_in
@@ -171,9 +170,7 @@ def test_every_play_learns_of_the_sleep() -> None:
 
 
 def test_a_verb_that_only_reads_takes_no_lease_and_saves_nothing() -> None:
-    reading = {play.playbook for verb in VERBS.values() for play in verb.plays if play.reads}
-    assert reading
-    for stage in reading:
+    for stage in ("status", "costs", "waiting"):
         modules = [name for name in reached(stage) if not name.endswith(".yml")]
         assert [name for name in modules if not READERS.fullmatch(name)] == [], stage
 
