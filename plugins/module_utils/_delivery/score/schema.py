@@ -34,7 +34,7 @@ HTTP_PROBE = mapping(
         "host": text(minLength=1),
         "scheme": {"enum": ["HTTP", "HTTPS"]},
         "path": text("a path, for example /readyz"),
-        "port": PORT | {"type": ["integer", "string"], "x-expected": "a number from 1 to 65535, or a port's name"},
+        "port": PORT | {"type": ["integer", "string"], "x-expected": "a whole number from 1 to 65535, or a name"},
         "httpHeaders": {
             "type": "array",
             "items": mapping(

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -50,12 +50,8 @@ def project(params: dict[str, Any], check_mode: bool, progress: Progress, starte
         progress(f"{folder} already has {'prod' if kind == 'aws' else 'a project'} (its {last}), so nothing is written")
         return Result(str(folder), [], [])
     repository = trust.read(params)
-    if repository and kind == "local":
-        raise InvalidInput("only a pipeline needs the repository: give its options to ./slipway local add-aws instead")
     name = names.check(params["service"] or folder.name, bool(params["service"]))
-    wanted = trust.filled(files(started.collection, name), repository)
-    if kind != "all":
-        wanted = aws.added(wanted, folder, params["services"]) if kind == "aws" else small(wanted)
+    wanted = _chosen(trust.filled(files(started.collection, name), repository), kind, folder, params)
     if blocked := next(_blocked(folder, wanted), None):
         raise InvalidInput(f"{blocked} is a file, and the project needs a folder there: rename it, or choose another path", path=str(blocked))
     if kind != "aws":
@@ -65,11 +61,24 @@ def project(params: dict[str, Any], check_mode: bool, progress: Progress, starte
     if not check_mode:
         write(folder, missing)
     progress(f"{folder} {'would get' if check_mode else 'has'} {_MADE[kind].format(name)}")
-    notes = [f"kept as they were: {', '.join(kept)}"] if kept else []
-    notes += [] if kind == "local" else trust.notes(repository)
-    for line in (*notes, *(() if check_mode else _next_steps(folder, started, kind))):
+    for line in (*_notes(kind, kept, repository), *(() if check_mode else _next_steps(folder, started, kind))):
         progress(line)
     return Result(str(folder), [file.path for file in missing], kept, [diff(file) for file in missing])
+
+
+def _chosen(whole: list[File], kind: str, folder: Path, params: Mapping[str, Any]) -> list[File]:
+    if kind == "aws":
+        return aws.added(whole, folder, params["services"])
+    if kind == "local" and trust.read(params):
+        raise InvalidInput("only a pipeline needs the repository: give its options to ./slipway local add-aws instead")
+    return small(whole) if kind == "local" else whole
+
+
+def _notes(kind: str, kept: Sequence[str], repository: Mapping[str, str]) -> Iterator[str]:
+    if kept:
+        yield f"kept as they were: {', '.join(kept)}"
+    if kind != "local":
+        yield from trust.notes(repository)
 
 
 def _blocked(folder: Path, wanted: Sequence[File]) -> Iterator[Path]:

@@ -54,6 +54,7 @@ class Handled:
 
 def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
     if params["release"] is not None:
+        refuse_unknown(params.get("migrate_again") or (), params["release"])
         return _before_migrations(params | {"site": {**params["site"], "history": ""}}, check_mode, progress)
     if params["site"].get("history"):
         raise InvalidInput("a new point belongs to the current history: leave out history, or add -e list=true to see the points of that one")
@@ -75,7 +76,6 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 
 def _before_migrations(params: dict[str, Any], check_mode: bool, progress: Progress) -> Saved:
-    refuse_unknown(params.get("migrate_again") or (), params["release"])
     context = context_of(params["site"], progress, with_store=False)
     revisions = _revisions(context) if context.kubeconfig.is_file() else []
     wanted = save.migrating(revisions, params["release"], declared(context.results), _known(context, params) if revisions else None)

@@ -186,8 +186,8 @@ FORM = [
     ("{port: 8080, path: /livez}", "{path: /livez}", "28:21: containers.web.livenessProbe.httpGet: `port` is missing; it takes a whole number from 1 to 65535"),
     (
         "{port: 8080, path: /livez}",
-        "{port: http, path: /livez}",
-        "28:37: containers.web.livenessProbe.httpGet.port: is a text, not a whole number; it takes a whole",
+        "{port: htp, path: /livez}",
+        "28:37: containers.web.livenessProbe.httpGet.port: names no TCP port of `service.ports`; did you mean `http`?",
     ),
     (
         "{port: 8080, path: /livez}",
@@ -271,7 +271,7 @@ MEANING = [
     (
         "${resources.db.host}",
         "${resources.db}",
-        "19:13: containers.web.variables.HOST: `${resources.db}` names no output; known here: database, host, name, password, ",
+        "19:13: containers.web.variables.HOST: `${resources.db}` names no output; known here: database, host, jdbc, name, password, ",
     ),
     ("${resources.db.host}", "${resources.db.a.b}", "19:13: containers.web.variables.HOST: `${resources.db.a.b}` names no output; known here: database"),
     (
