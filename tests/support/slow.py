@@ -14,6 +14,7 @@ from support.tree import CHECKOUT
 
 STARTERS = {
     "support.playbooks.ansible_playbook",
+    "support.building.builder",
     "support.installed.User",
     "support.installed.built_file",
     "support.go.program",

@@ -15,6 +15,7 @@ from collections import deque
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.tls 
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, machine
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import packed as packed_layers
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import Translated
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy, digest_of
 
 _DEADLINE = 1800.0
 _STEP = re.compile(r"(?:\[\d+/\d+\] )?STEP (\d+)/(\d+): (.*)")
@@ -67,6 +68,10 @@ class Recipe:
     base_layers: Mapping[str, Descriptor]
     cache: Path
 
+    @property
+    def all_arguments(self) -> dict[str, str]:
+        return {**self.bases, **self.arguments}
+
 
 def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str, str], annotated: Mapping[str, str], on_step: Callable[[str], None]) -> Layout:
     """Build into ``folder`` and return the layout. It names the layers of the base, but their bytes stay in the registry.
@@ -79,42 +84,34 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
     context = folder / "context"
     context.mkdir()
     copy(recipe.source, context)
-    image = _buildah_build(recipe, folder, context, access, environment, on_step)
-    return _repack(export.to_layout(image, folder / "raw", recipe.cache, environment), Layout.create(folder / "layout"), recipe, annotated)
+    image, translated = _buildah_build(recipe, folder, context, access, environment, on_step)
+    raw = export.to_layout(image, folder / "raw", recipe.cache, environment)
+    return _repack(raw, Layout.create(folder / "layout"), recipe, annotated, translated)
 
 
-def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, environment: Mapping[str, str], on_step: Callable[[str], None]) -> str:
-    identity = folder / "image-id"
-    translated, file = _translated(recipe, folder, context)
-    kind = "docker" if translated.shell else "oci"
-    argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={kind}"]
-    argv += ["--layers", "--force-rm", "--identity-label=false"]
-    argv += [f"--timestamp={recipe.source.epoch}", f"--iidfile={identity}", f"--secret=id=pip,src={_pip_conf(folder, translated)}"]
-    if translated.files:
-        argv.append(f"--build-context={containerfile.FILES}={folder / containerfile.FILES}")
-    # The copied context contains no ignored files.
-    argv.append("--ignorefile=/dev/null")
-    given = folder / "auth.json"
-    argv += _registry_options(access, folder, given)
-    bundle = machine.bundle()
-    if bundle:
-        argv.append(f"--volume={bundle}:{machine.BUNDLE_INSIDE}:ro")
-    arguments = {**recipe.bases, **recipe.arguments}
-    argv += [f"--build-arg={name}={value}" for name, value in sorted(arguments.items())]
-    shown = _Output(recipe.name, on_step)
+def _buildah_build(
+    recipe: Recipe, folder: Path, context: Path, access: Access, environment: Mapping[str, str], on_step: Callable[[str], None]
+) -> tuple[str, Translated]:
+    """Return the ID of the image, and the file from which it was built."""
+    identity, file, given = folder / "image-id", folder / "Containerfile", folder / "auth.json"
+    translated = _translated(recipe, folder)
+    shown = _Output(recipe.name, on_step, translated.as_written)
+    argv = [*_arguments(recipe, folder, translated), f"--iidfile={identity}", f"--file={file}", *_registry_options(access, folder, given)]
 
-    def built(stage: str, *options: str) -> str:
+    def built(text: str, stage: str, *options: str) -> str:
+        file.write_text(text, errors="surrogateescape")
         # buildah prints its steps to standard output, and their commands print to both.
-        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, f"--file={file}", *([f"--target={stage}"] if stage else []), *options, str(context)]
-        command.run(merged, deadline=_DEADLINE, env=environment, on_line=shown.take, log=folder / "build.log")
+        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, *([f"--target={stage}"] if stage else []), *options, str(context)]
+        command.run(merged, deadline=_DEADLINE, env=environment, on_line=shown.take)
         return identity.read_text().strip()
 
     try:
-        foundation = containerfile.foundation(translated.text, recipe.stage, arguments)
-        if foundation and (kept := _kept_image(foundation, kind, arguments, built, environment)):
-            file = folder / "Containerfile"
-            file.write_text(foundation.replaced_by(kept), errors="surrogateescape")
-        return built(recipe.stage)
+        translated = translated.placed(lambda text: _inspected(built(text, ""), "{{.OCIv1.Config.WorkingDir}}", environment))
+        text, arguments = translated.text, recipe.all_arguments
+        foundation = containerfile.foundation(text, recipe.stage, arguments)
+        if foundation and (kept := _kept_image(foundation, translated.format, arguments, partial(built, text), environment)):
+            text = foundation.replaced_by(kept)
+        return built(text, recipe.stage), translated
     except CommandFailed as error:
         last = list(shown.lines)
         line = translated.line_of(shown.step.partition(": ")[2])
@@ -125,10 +122,24 @@ def _buildah_build(recipe: Recipe, folder: Path, context: Path, access: Access, 
         given.unlink(missing_ok=True)
 
 
+def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str]:
+    argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={translated.format}"]
+    argv += ["--layers", "--force-rm", "--identity-label=false"]
+    argv += [f"--timestamp={recipe.source.epoch}", f"--secret=id=pip,src={_pip_conf(folder, translated)}"]
+    if translated.files:
+        argv.append(f"--build-context={containerfile.FILES}={folder / containerfile.FILES}")
+    # The copied context contains no ignored files.
+    argv.append("--ignorefile=/dev/null")
+    bundle = machine.bundle()
+    if bundle:
+        argv.append(f"--volume={bundle}:{machine.BUNDLE_INSIDE}:ro")
+    return argv + [f"--build-arg={name}={value}" for name, value in sorted(recipe.all_arguments.items())]
+
+
 def _pip_conf(folder: Path, translated: Translated) -> Path:
     settings = folder / "pip.conf"
     settings.touch(mode=0o600)
-    if "secret" in translated.text:  # pip takes half a second to start
+    if "pip" in translated.text and "secret" in translated.text:  # pip takes half a second to start
         settings.write_text(machine.pip_conf(machine.read_pip_settings()))
     return settings
 
@@ -178,21 +189,17 @@ def _registry_options(access: Access, folder: Path, given: Path) -> list[str]:
     return options
 
 
-def _translated(recipe: Recipe, folder: Path, context: Path) -> tuple[Translated, Path]:
-    """Translate the Containerfile for buildah. Write the result and its files outside of the context, so that ``COPY .`` does not copy them."""
-    original = context / recipe.containerfile
-    text = original.read_text(errors="surrogateescape")
-    translated = containerfile.translate(text, recipe.containerfile)
+def _translated(recipe: Recipe, folder: Path) -> Translated:
+    """Translate the Containerfile for buildah. Write its files outside of the context, so that ``COPY .`` does not copy them."""
+    text = (recipe.source.path / recipe.containerfile).read_text(errors="surrogateescape")
+    given = containerfile.Given(recipe.stage, recipe.all_arguments, partial(digest_of, recipe.source))
+    translated = containerfile.translate(text, recipe.containerfile, given)
     for path, content in translated.files.items():
         file = folder / containerfile.FILES / path
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(content, errors="surrogateescape")
         os.utime(file, (recipe.source.epoch, recipe.source.epoch))
-    if translated.text == text:
-        return translated, original
-    written = folder / "Containerfile"
-    written.write_text(translated.text, errors="surrogateescape")
-    return translated, written
+    return translated
 
 
 def _kept(access: Access, path: Path) -> Path | None:
@@ -208,12 +215,13 @@ def _kept(access: Access, path: Path) -> Path | None:
 class _Output:
     """Collects the output of a build: the current step and the last lines."""
 
-    def __init__(self, name: str, on_step: Callable[[str], None]) -> None:
-        self._name, self._on_step = name, on_step
+    def __init__(self, name: str, on_step: Callable[[str], None], as_written: Callable[[str], str]) -> None:
+        self._name, self._on_step, self._as_written = name, on_step, as_written
         self.step = ""
         self.lines: deque[str] = deque(maxlen=_SHOWN_LINES)
 
     def take(self, line: str) -> None:
+        line = self._as_written(line)
         self.lines.append(line)
         match = _STEP.match(line)
         if match:
@@ -221,7 +229,7 @@ class _Output:
             self._on_step(Passing(f"image {self._name}: {self.step[:120]}"))
 
 
-def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str, str]) -> Layout:
+def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str, str], translated: Translated) -> Layout:
     manifest = raw.manifest()
     config = raw.read_json(Descriptor.from_json(manifest["config"]).digest)
     layers: list[Descriptor] = []
@@ -237,6 +245,9 @@ def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str,
         link.hardlink_to(packed)
         layers.append(layout.add_file(link, names.LAYER))
         diff_ids.append(new_id)
+    for step in config.get("history", []):
+        if "created_by" in step:
+            step["created_by"] = translated.as_written(step["created_by"])
     layout.add_image(_config(config, diff_ids, recipe.source.epoch), layers, annotated)
     return layout
 

@@ -2,48 +2,86 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Translate a Containerfile for buildah 1.28, the version of Debian 12, which lacks some of what Docker's builder knows.
 
-Heredocs become commands and files, and ``COPY --link`` loses its flag, which only changes how layers are cached. A file without them stays as it is.
-Source: https://docs.docker.com/reference/dockerfile/ ("Here-Documents", "COPY --link", "SHELL", "escape").
+Heredocs become commands and files, and ``COPY --link`` loses its flag, which only changes how layers are cached. A step gets a mark for the inputs that
+buildah's cache overlooks. The image's history shows flags as they were written, and no marks.
+Source: https://docs.docker.com/reference/dockerfile/ ("Here-Documents", "COPY --link", "SHELL").
 """
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from itertools import takewhile
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.build_cache import key_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import copied, mounts, parsing
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import HEREDOC, Instruction, Stage
 
 FILES = "slipway-heredocs"
 """Name of the build context with the files of heredocs."""
-_ESCAPE = re.compile(r"#\s*escape\s*=\s*(\S)\s*\Z", re.IGNORECASE)
-_DIRECTIVE = re.compile(r"#\s*\w+\s*=")
-_INSTRUCTION = re.compile(r"\s*([A-Za-z]+)\s+(.*)", re.DOTALL)
-_HEREDOC = re.compile(r"(?<!\S)\d*<<(-?)(['\"]?)([^\s'\"<>|&;()]+)\2(?=\s|\Z)")
-_FLAGS = re.compile(r"(?:--\S+\s+)*")
+_instructions = parsing.instructions
 _FROM = re.compile(r"(\S+)(?:\s+AS\s+(\S+))?", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)\}")
+_REFERENCE = re.compile(r"""\\.|'[^']*'|\$\{?(\w+)""")
+"""Finds variables, and passes over the text in which a $ means none."""
+_EXPANDED = ("ADD", "COPY", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR")
 _SETTINGS = ("", "CMD", "ENTRYPOINT", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "WORKDIR")
 """Instructions that depend on nothing but their text and their stage. The empty word is that of comments."""
+
+
+@dataclass(frozen=True)
+class Given:
+    """The inputs of a build beside its file. ``target``: the stage to build, or empty for the last.
+
+    ``digest`` returns a digest of the files that match some patterns.
+    """
+
+    target: str = ""
+    arguments: Mapping[str, str] = field(default_factory=dict)
+    digest: Callable[[Sequence[str]], str] = lambda _: ""
 
 
 @dataclass(frozen=True)
 class Translated:
     """``instructions``: the text of each, with its line in the file. ``files``: contents by path, for the build context ``FILES``.
 
-    ``shell``: whether SHELL is used, which only builds in Docker's format respect.
+    ``shell``: whether SHELL is used, which only builds in Docker's format respect. ``written``: pieces of the text, each with its original.
     """
 
     instructions: tuple[tuple[int, str], ...]
     files: dict[str, str] = field(default_factory=dict)
     shell: bool = False
+    written: tuple[tuple[str, str], ...] = ()
 
     @property
     def text(self) -> str:
         return "".join(text for _, text in self.instructions)
+
+    @property
+    def format(self) -> str:
+        return "docker" if self.shell else "oci"
+
+    def as_written(self, text: str) -> str:
+        """Return a text of buildah, such as a step of the history, with the originals."""
+        for piece, original in self.written:
+            text = text.replace(piece, original)
+        return text
+
+    def placed(self, workdir_after: Callable[[str], str]) -> Translated:
+        """Fill in the working directories that come from a base. ``workdir_after`` returns the one at the end of a shorter file."""
+        done: list[tuple[int, str]] = []
+        written = list(self.written)
+        for line, text in self.instructions:
+            if mounts.WORKDIR in text:
+                workdir = workdir_after("".join(part for _, part in done)).rstrip("/")
+                written += [(piece.replace(mounts.WORKDIR, workdir), original) for piece, original in self.written if piece in text]
+                done.append((line, text.replace(mounts.WORKDIR, workdir)))
+            else:
+                done.append((line, text))
+        return replace(self, instructions=tuple(done), written=tuple(written))
 
     def line_of(self, step: str) -> int:
         """Return the line of the instruction that buildah reports as a step; 0 if it is not found."""
@@ -80,35 +118,65 @@ class Foundation:
         return f"{self.before}FROM {image} AS {self.name}\n{self.after}"
 
 
-@dataclass
-class _Instruction:
-    """A logical line: it may continue on further lines. ``line`` counts from 1. ``heredocs``: name, whether the name is quoted, and content."""
-
-    line: int
-    raw: str
-    word: str = ""
-    rest: str = ""
-    heredocs: list[tuple[str, bool, str]] = field(default_factory=list)
-
-
-def translate(text: str, name: str) -> Translated:
+def translate(text: str, name: str, given: Given | None = None) -> Translated:
     """Return the text for buildah. Raise ``InvalidInput`` with file and line for a heredoc that has no equivalent."""
-    files: dict[str, str] = {}
-    shell = ["/bin/sh", "-c"]
-    found = []
-    uses_shell = False
-    for each in _instructions(text, name):
-        if each.word == "FROM":
-            shell = ["/bin/sh", "-c"]
-        elif each.word == "SHELL":
-            shell, uses_shell = _shell(each, name), True
-        if each.word == "RUN" and each.heredocs:
-            found.append((each.line, _run(each, shell)))
-        elif each.word in ("COPY", "ADD"):
-            found.append((each.line, _copy(each, files, name)))
-        else:
-            found.append((each.line, each.raw))
-    return Translated(tuple(found), files, uses_shell)
+    given = given or Given()
+    file = parsing.parse(text, name, given.arguments)
+    work = _Translation(name, file, given)
+    found = [(each.line, each.raw) for each in file.head] + [pair for stage in file.stages for pair in work.of(stage)]
+    shell = any(each.word == "SHELL" for stage in file.stages for each in stage.instructions)
+    return Translated(tuple(found), work.files, shell, tuple(work.written))
+
+
+class _Translation:
+    """Translates the stages of a file, and collects the fields of ``Translated``."""
+
+    def __init__(self, name: str, file: parsing.File, given: Given) -> None:
+        self._name, self._file, self._given = name, file, given
+        self._needed = {stage.number for stage in file.needed(given.target)}
+        self.files: dict[str, str] = {}
+        self.written: list[tuple[str, str]] = []
+
+    def of(self, stage: Stage) -> list[tuple[int, str]]:
+        shell, found = ["/bin/sh", "-c"], []
+        for each in stage.instructions:
+            if each.word == "SHELL":
+                shell = _shell(each, self._name)
+            if each.word == "RUN":
+                text = _run(each, self._flags(each, stage) if stage.number in self._needed else each.flag_text, shell)
+            else:
+                text = _copy(each, self.files, self._name) if each.word in ("COPY", "ADD") else each.raw
+            found.append((each.line, self._marked(each, text) if each.word in _EXPANDED else text))
+        return found
+
+    def _flags(self, each: Instruction, stage: Stage) -> str:
+        flags = list(mounts.translated(each))
+        if inputs := self._mounted(each, stage):
+            flags.append(f"--mount=type=secret,id=slipway-{key_of(inputs)}")  # no such secret exists, so nothing is mounted
+        if flags == each.flags:
+            return each.flag_text
+        text = "".join(f"{flag} " for flag in flags)
+        self.written += [(text, each.flag_text)] if text else []
+        return text
+
+    def _mounted(self, each: Instruction, stage: Stage) -> dict[str, str]:
+        """Return what decides the content of a step's mounts. buildah 1.28 would take the step from its cache after a change."""
+        origins = [found for name in each.origins if (found := self._file.stage(name, stage.number))]
+        stages = [other for origin in origins for other in self._file.needed(str(origin.number))]
+        patterns = [*copied.patterns(each), *copied.of_stages(stages)]
+        steps = [(one.raw, one.heredocs, one.variables) for other in stages for one in other.instructions]
+        return {"files": self._given.digest(patterns), "stages": ascii(steps)} if patterns or steps else {}
+
+    def _marked(self, each: Instruction, text: str) -> str:
+        """Put a variable without a value before the first argument. buildah 1.28 would keep ``ENV A=$B`` from its cache after B has changed."""
+        own = each if text == each.raw else next(_instructions(text, self._name))
+        used = [match for match in _REFERENCE.finditer(own.command) if match[1] in each.arguments]
+        if not used:
+            return text
+        at = used[0].start()
+        mark = "${slipway_" + key_of({match[1]: ascii((each.variables[match[1]], each.arguments[match[1]])) for match in used}) + "}"
+        self.written.append((mark, ""))
+        return f"{each.lead}{own.flag_text}{own.command[:at]}{mark}{own.command[at:]}\n"
 
 
 def foundation(text: str, target: str, arguments: Mapping[str, str]) -> Foundation | None:
@@ -144,78 +212,38 @@ def _stages(heads: list[str]) -> tuple[list[str], list[str]]:
     return [match[1] for match in matches], [match[2] or "" for match in matches]
 
 
-def _copied_from(each: _Instruction) -> str:
+def _copied_from(each: Instruction) -> str:
     match = re.match(r"(?:--\S+\s+)*--from=(\S+)", each.rest) if each.word == "COPY" else None
     return match[1] if match else ""
 
 
-def _instructions(text: str, name: str) -> Iterator[_Instruction]:
-    lines = text.splitlines(keepends=True)
-    escape = _escape(lines)
-    at = 0
-    while at < len(lines):
-        start = at
-        at += 1
-        if not lines[start].strip() or lines[start].lstrip().startswith("#"):
-            yield _Instruction(start + 1, lines[start])
-            continue
-        while lines[at - 1].rstrip().endswith(escape) and at < len(lines):
-            at += 1
-            while at < len(lines) and lines[at - 1].lstrip().startswith("#"):  # a comment inside does not end the instruction
-                at += 1
-        raw = "".join(lines[start:at])
-        match = _INSTRUCTION.match(raw)
-        each = _Instruction(start + 1, raw, match[1].upper() if match else "", match[2].rstrip() if match else "")
-        for strip, quote, mark in _HEREDOC.findall(each.rest) if each.word in ("RUN", "COPY", "ADD") else []:
-            end = next((number for number in range(at, len(lines)) if (lines[number].lstrip("\t") if strip else lines[number]).rstrip("\r\n") == mark), None)
-            if end is None:
-                raise InvalidInput(f"{name}:{start + 1}: the heredoc {mark} has no end: write {mark} alone on a line")
-            body = "".join(line.lstrip("\t") if strip else line for line in lines[at:end])
-            each.heredocs.append((mark, bool(quote), body))
-            at = end + 1
-        yield each
-
-
-def _escape(lines: list[str]) -> str:
-    """Return the character that continues a line. Only a directive at the start of the file changes it."""
-    for line in lines:
-        if match := _ESCAPE.fullmatch(line.strip()):
-            return match[1]
-        if not _DIRECTIVE.match(line):
-            break
-    return "\\"
-
-
-def _shell(each: _Instruction, name: str) -> list[str]:
-    try:
-        value = read_json(each.rest, name)
-    except ValueError:
-        value = None
-    if not isinstance(value, list) or not value or not all(isinstance(word, str) for word in value):
+def _shell(each: Instruction, name: str) -> list[str]:
+    if not (value := parsing.as_list(each.joined)):
         raise InvalidInput(f'{name}:{each.line}: SHELL takes a list of texts, such as ["/bin/bash", "-c"]')
     return value
 
 
-def _run(each: _Instruction, shell: list[str]) -> str:
-    """Convert a RUN with heredocs to one that passes the whole script as an argument."""
-    flags = _FLAGS.match(each.rest)
-    assert flags is not None
-    command = each.rest[flags.end() :]
-    if _HEREDOC.fullmatch(command.strip()):
+def _run(each: Instruction, flags: str, shell: list[str]) -> str:
+    """Return a RUN with these flags. With heredocs, it passes the whole script as an argument."""
+    if not each.heredocs:
+        return each.raw if flags == each.flag_text else f"{each.lead}{flags}{each.command}\n"
+    is_plain = each.rest.startswith(each.flag_text + each.command[:1])
+    command = each.rest[len(each.flag_text) :] if is_plain else each.command
+    if HEREDOC.fullmatch(each.command):
         script = each.heredocs[0][2]
         if script.startswith("#!"):  # the script names its own program
             script = f"cat > /tmp/heredoc <<'SLIPWAY-END'\n{script}SLIPWAY-END\nchmod 0700 /tmp/heredoc && /tmp/heredoc && rm /tmp/heredoc\n"
     else:
         script = command + "\n" + "".join(f"{body}{mark}\n" for mark, _, body in each.heredocs)
-    return f"RUN {flags[0]}{json.dumps([*shell, script])}\n"
+    return f"RUN {flags}{json.dumps([*shell, script])}\n"
 
 
-def _copy(each: _Instruction, files: dict[str, str], name: str) -> str:
+def _copy(each: Instruction, files: dict[str, str], name: str) -> str:
     """Convert heredocs to files of their own build context, and leave out ``--link``."""
     raw = re.sub(r"(?<=\s)--link(=\S+)?\s+", "", each.raw, count=1)
     if not each.heredocs:
         return raw
-    rest = _HEREDOC.sub(" ", re.sub(r"--link(=\S+)?\s+", "", each.rest)).split()
+    rest = HEREDOC.sub(" ", re.sub(r"--link(=\S+)?\s+", "", each.joined)).split()
     flags, targets = [word for word in rest if word.startswith("--")], [word for word in rest if not word.startswith("--")]
     if len(targets) != 1:
         raise InvalidInput(f"{name}:{each.line}: buildah 1.28 can't copy heredocs together with other files; write them in instructions of their own")

@@ -60,6 +60,11 @@ def parse(lines: Sequence[str]) -> tuple[Rule, ...]:
     return tuple(rules)
 
 
+def selecting(patterns: Sequence[str]) -> tuple[Rule, ...]:
+    """Return rules that match these patterns of COPY, in which neither ``!`` nor ``#`` has a meaning."""
+    return tuple(Rule(tuple(_token(match) for match in _TOKEN.finditer(pattern)), False) for pattern in patterns)
+
+
 def ignored(rules: Sequence[Rule], path: str) -> bool:
     """Tell whether a file is ignored. The last rule that matches it or a folder above it decides."""
     places = _Places(path)

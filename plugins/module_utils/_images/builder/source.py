@@ -103,6 +103,18 @@ def _may_be_folder(source: Source, name: str) -> bool:
     return not (to_file and link.resolve().is_relative_to(source.path.resolve()))
 
 
+def selected(source: Source, patterns: Sequence[str]) -> list[str]:
+    """Return the files that these sources of COPY match."""
+    rules = ignore.selecting(patterns)
+    return [name for name in source.files if ignore.ignored(rules, name)]
+
+
+def digest_of(source: Source, patterns: Sequence[str]) -> str:
+    """Return a digest (hex) over the files that these sources of COPY match. One without a match may lead through a link, so then all count."""
+    found = [selected(source, [pattern]) for pattern in patterns]
+    return content_of(source, [name for names in found for name in names]) if all(found) else source.content
+
+
 def content_of(source: Source, files: Sequence[str]) -> str:
     """Return a digest (hex) over some files. A link among them may lead to any other, so then all count."""
     return source.content if any((source.path / name).is_symlink() for name in files) else _content(source.path, tuple(sorted(set(files))))

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import json
+import posixpath
+import random
+import re
 import subprocess
 
 import pytest
@@ -141,3 +144,17 @@ def test_the_samples_copy_their_packages_once(sample: str) -> None:
     found = foundation(translate(text, sample).text, "", {"RUNTIME_BASE": PINNED})
     assert found is not None
     assert found.sources == ("packages",)
+
+
+def test_a_relative_target_lies_below_the_working_directory() -> None:
+    choose = random.Random(79).choice
+    for _ in range(200):
+        text, wanted = "ARG D=/d\nFROM base AS s\n", "/of/base"
+        for step in [choose(["/app", "sub", "..", "$D", '"${D}/e"', "FROM s AS s", "FROM base AS s"]) for _ in range(choose(range(5)))]:
+            text += f"{step}\n" if step.startswith("FROM") else f"ARG D\nWORKDIR {step}\n"
+            path = {"$D": "/d", '"${D}/e"': "/d/e", "FROM s AS s": ".", "FROM base AS s": "/of/base"}.get(step, step)
+            wanted = posixpath.normpath(posixpath.join(wanted, path))
+        target = choose(["a", "./a/b", "../a", "/a", "."])
+        text += f"RUN --mount=type={choose(['bind', 'cache', 'tmpfs', 'secret,id=pip'])},{choose(['target', 'dst', 'destination'])}={target} true\n"
+        found = re.findall(r'(?:target|dst|destination)=([^\s,"]+)', translate(text, "D").placed(lambda _, known=wanted: known).text)  # type: ignore[misc]
+        assert [posixpath.normpath(each) for each in found] == [posixpath.normpath(posixpath.join(wanted, target))], text
