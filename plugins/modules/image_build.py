@@ -41,7 +41,7 @@ options:
         type: str
         required: true
       source:
-        description: Source folder of the service, which is the build context.
+        description: Source folder of the service, which is the build context unless O(services[].context) is set.
         type: path
         required: true
       containerfile:
@@ -67,6 +67,29 @@ options:
         elements: str
         default: []
         version_added: 0.1.0
+      context:
+        description:
+          - Build context, as a path from the source folder upwards, such as V(../..). It must be in O(project_dir) or in the service's git repository.
+          - Only the files that the Containerfile copies or mounts then decide the tag, and whether the image is built.
+        type: str
+        version_added: 0.1.0
+      secrets:
+        description:
+          - Names of secrets for C(RUN --mount=type=secret,id=<name>). They are needed only if the image has to be built.
+          - The value of V(npmrc) is in the environment variable C(SLIPWAY_BUILD_SECRET_NPMRC), or in the file that C(SLIPWAY_BUILD_SECRET_NPMRC_FILE) names.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.1.0
+      commit_argument:
+        description: Name of a build argument that gets RV(images.revision).
+        type: str
+        version_added: 0.1.0
+  project_dir:
+    description: Folder of the project, which limits O(services[].context).
+    type: path
+    default: .
+    version_added: 0.1.0
   bases:
     description: Base images by build argument name, each as C(registry/repository@digest).
     type: dict

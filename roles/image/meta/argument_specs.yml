@@ -43,6 +43,20 @@ argument_specs:
             type: list
             elements: str
             description: Files that the service's migration depends on. The result has their digest.
+          context:
+            type: str
+            description: Build context, as a path from the source upwards. Only the files that the Containerfile reads then count.
+          secrets:
+            type: list
+            elements: str
+            description: Names of the build's secrets, as in O(slipway.platform.image_build#module:services[].secrets).
+          commit_argument:
+            type: str
+            description: Name of a build argument that gets the commit of the source.
+      image_project_dir:
+        type: str
+        description: Folder of the project. A build context must be in it, or in the git repository of its service.
+        default: .
       image_registry:
         type: dict
         required: true

@@ -11,6 +11,7 @@
 - name: Build an image of every service
   slipway.platform.image_build:
     services: "{{ __image_sources }}"
+    project_dir: "{{ image_project_dir }}"
     bases: "{{ image_bases or __image_made_references }}"
     registry: "{{ __image_registry }}"
   register: __image_built

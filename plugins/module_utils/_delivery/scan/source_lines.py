@@ -38,17 +38,22 @@ _FROM = re.compile(r"\s*FROM\s+(?:--\S+\s+)*(\S+)(?:\s+AS\s+(\S+))?", re.IGNOREC
 
 @dataclass(frozen=True)
 class Checkout:
-    """The files of a service. ``stage``: that of the image, or "" for the last. Places are relative to ``project``."""
+    """The files of a service. ``stage``: that of the image, or "" for the last. Places are relative to ``project``.
+
+    ``above``: how many folders the build context is above the service's. A workspace has its lock file there.
+    """
 
     folder: Path
     containerfile: str
     stage: str
     project: Path
+    above: int = 0
 
     @classmethod
     def of(cls, build: Mapping[str, Any], project: Path) -> Checkout:
         folder = Path(build["source"])
-        return cls(folder, source.containerfile(folder, build.get("containerfile") or "Containerfile"), build.get("target") or "", project)
+        file = source.containerfile(folder, build.get("containerfile") or "Containerfile")
+        return cls(folder, file, build.get("target") or "", project, (build.get("context") or "").count(".."))
 
     def placed(self, finding: Finding) -> Finding:
         """Return the finding with its place, if that can be known. A lock file must name the installed version: the checkout may be newer than the image."""
@@ -62,9 +67,10 @@ class Checkout:
     @cached_property
     def _files(self) -> list[str]:
         """Short names first: requirements.lock before requirements-test.lock."""
-        with suppress(SlipwayError):
+        with suppress(OSError, SlipwayError):
             names = [name for name in source.tracked(self.folder) if "node_modules/" not in name]
-            return sorted(names, key=lambda name: (len(name), name))
+            shared = [up + each.name for up in ("../" * (n + 1) for n in range(self.above)) for each in sorted((self.folder / up).iterdir())]
+            return [*sorted(names, key=lambda name: (len(name), name)), *shared]
         return []
 
     @cached_property

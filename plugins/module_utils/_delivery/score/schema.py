@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import LABEL_TEXT, Schema, mapping, named, text, whole
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import WHOLE_DAYS
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.secrets import NAME as SECRET_NAME
 
 _TYPE_NAME = r"^[A-Za-z0-9][A-Za-z0-9-]{0,61}[A-Za-z0-9]$"
 _HOST_PART = r"[a-z0-9][a-z0-9-]{0,61}[a-z0-9]"
@@ -180,10 +181,17 @@ SLIPWAY = mapping(
     {
         "build": mapping(
             {
-                "containerfile": text("a path below the folder of score.yaml", minLength=1),
+                "containerfile": text("a path from the folder of score.yaml to a file of the build context", minLength=1),
                 "target": text("the name of a build stage", minLength=1),
                 "tests": text("the name of the tests that run in every build, which a failing one stops", minLength=1),
                 "args": named(text('a text (numbers in quotes: "3")'), r"^[A-Za-z_][A-Za-z0-9_]*$", "the name of a build argument"),
+                "commitArg": text("the name of the build argument that gets the commit, for example GIT_SHA", pattern=r"^[A-Za-z_][A-Za-z0-9_]*$"),
+                "context": text("a folder above that of score.yaml, for example ../..", pattern=r"^\.\.?(/\.\.?)*/?$"),
+                "secrets": {
+                    "type": "array",
+                    "items": text("the name of a secret, as in RUN --mount=type=secret,id=npmrc", pattern=SECRET_NAME),
+                    "x-expected": "a list of names without their values, for example [npmrc]",
+                },
             }
         ),
         "migrate": mapping(

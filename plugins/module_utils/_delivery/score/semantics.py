@@ -181,9 +181,20 @@ def _scaling(document: Document) -> Iterator[Problem]:
 
 
 def _build(document: Document) -> Iterator[Problem]:
-    path = document.data["metadata"].get("slipway", {}).get("build", {}).get("containerfile")
-    if path is not None and not _inside(path):
-        yield document.at_value(("metadata", "slipway", "build", "containerfile"), f"`{path}` is outside the folder of score.yaml", "write a path below it")
+    """The build checks that the context is in the project: a promoted description comes without its source."""
+    key: KeyPath = ("metadata", "slipway", "build")
+    build = document.data["metadata"].get("slipway", {}).get("build", {})
+    if "containerfile" in build:
+        yield from _outside_of_context(document, (*key, "containerfile"), build["containerfile"])
+    if build.get("commitArg") in build.get("args", {}):
+        yield document.at_value((*key, "commitArg"), f"`{build['commitArg']}` has a value in `args`", "remove it there")
+
+
+def _outside_of_context(document: Document, key: KeyPath, path: str) -> Iterator[Problem]:
+    context = document.data["metadata"].get("slipway", {}).get("build", {}).get("context", "")
+    if not _inside(posixpath.join("folder/" * context.count(".."), path)):
+        where = "the build context" if context else "the folder of score.yaml"
+        yield document.at_value(key, f"`{printable(path)}` is outside {where}", "write a path below it")
 
 
 def _processes(document: Document) -> Iterator[Problem]:
@@ -211,9 +222,8 @@ def _migration(document: Document) -> Iterator[Problem]:
     if paths and not any(each.get("image") == BUILT_IMAGE and not each.get("before") for each in document.data["containers"].values()):
         yield document.at_key(key, "needs a main container with `image: .`", "remove it: the migration then runs with each new image")
     for number, path in enumerate(paths):
-        if not _inside(path):
-            yield document.at_value((*key, number), f"`{printable(path)}` is outside the folder of score.yaml", "write a path below it")
-        elif posixpath.normpath(path) == "." or path.lstrip().startswith(("!", "#")):
+        yield from _outside_of_context(document, (*key, number), path)
+        if posixpath.normpath(path) == "." or path.lstrip().startswith(("!", "#")):
             yield document.at_value((*key, number), f"`{printable(path)}` names no part of the source", "write a file or a folder, such as migrations")
 
 

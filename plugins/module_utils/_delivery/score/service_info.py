@@ -32,7 +32,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, short_name
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.provided import Provided, name_part, parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN, Workload
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN, Build, Workload
 
 
 @dataclass(frozen=True)
@@ -249,8 +249,13 @@ def _build(context: Context) -> dict[str, Any]:
         "target": build.target or "",
         "tests": build.tests or "",
         "arguments": dict(build.args or {}),
+        **build.extras,
         **({"migration_files": list(migrates.files)} if migrates and migrates.files else {}),
     }
+
+
+def _describe_build(build: Build) -> dict[str, Any]:
+    return {"containerfile": build.containerfile, "target": build.target, "args": dict(build.args or {}), "tests": build.tests, **build.extras}
 
 
 def _describe(context: Context) -> dict[str, Any]:
@@ -259,7 +264,7 @@ def _describe(context: Context) -> dict[str, Any]:
         "name": workload.name,
         "file": workload.file,
         "source": str(workload.folder),
-        "build": None if workload.build is None else dataclasses.asdict(workload.build) | {"args": dict(workload.build.args or {})},
+        "build": None if workload.build is None else _describe_build(workload.build),
         "containers": [container.name for container in workload.containers],
         "ports": {port.name: {"port": port.number, "target_port": port.target, "protocol": port.protocol} for port in workload.ports},
         "resources": {

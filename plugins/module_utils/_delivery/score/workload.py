@@ -107,7 +107,7 @@ class Resource:
 
 @dataclass(frozen=True)
 class Build:
-    """``containerfile`` is relative to the folder of score.yaml, which is the build context; ``target`` is a stage in it.
+    """``containerfile`` and ``context`` are relative to the folder of score.yaml, which is the default context; ``target`` is a stage.
 
     ``tests`` names the tests that run in every build, if any. A signature of the build then confirms that they passed.
     """
@@ -116,6 +116,15 @@ class Build:
     target: str | None
     args: Mapping[str, str] | None
     tests: str | None
+    context: str = ""
+    secrets: tuple[str, ...] = ()
+    commit_argument: str = ""
+
+    @property
+    def extras(self) -> dict[str, Any]:
+        """The options of the last three fields that are set, so that the results for other services stay as they were."""
+        options = {"context": self.context, "secrets": list(self.secrets), "commit_argument": self.commit_argument}
+        return {name: value for name, value in options.items() if value}
 
 
 @dataclass(frozen=True)

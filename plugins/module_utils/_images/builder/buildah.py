@@ -12,8 +12,8 @@ import os
 import re
 import shutil
 from collections import deque
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
@@ -27,10 +27,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, config_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.tls import Certificates
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, machine
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, machine, secrets
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import packed as packed_layers
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import Translated
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy, digest_of
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy
 
 _DEADLINE = 1800.0
 _STEP = re.compile(r"(?:\[\d+/\d+\] )?STEP (\d+)/(\d+): (.*)")
@@ -57,6 +57,7 @@ class Recipe:
     """The inputs of a build. ``stage`` is the stage to build, or empty for the last; ``bases`` become build arguments.
 
     ``base_layers`` are the compressed layers of the bases by their ``diff_id``. ``cache`` keeps layers for the next build.
+    ``translated``: the Containerfile for buildah. ``secrets``: values by name.
     """
 
     name: str
@@ -67,6 +68,8 @@ class Recipe:
     arguments: Mapping[str, str]
     base_layers: Mapping[str, Descriptor]
     cache: Path
+    translated: Translated
+    secrets: Mapping[str, bytes] = field(repr=False)
 
     @property
     def all_arguments(self) -> dict[str, str]:
@@ -86,6 +89,7 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
     copy(recipe.source, context)
     image, translated = _buildah_build(recipe, folder, context, access, environment, on_step)
     raw = export.to_layout(image, folder / "raw", recipe.cache, environment)
+    _refuse_secrets(raw, recipe)
     return _repack(raw, Layout.create(folder / "layout"), recipe, annotated, translated)
 
 
@@ -94,8 +98,9 @@ def _buildah_build(
 ) -> tuple[str, Translated]:
     """Return the ID of the image, and the file from which it was built."""
     identity, file, given = folder / "image-id", folder / "Containerfile", folder / "auth.json"
-    translated = _translated(recipe, folder)
-    shown = _Output(recipe.name, on_step, translated.as_written)
+    translated, masked = recipe.translated, secrets.masking(recipe.secrets)
+    _write_heredocs(recipe, folder)
+    shown = _Output(recipe.name, on_step, lambda line: masked(translated.as_written(line)))
     argv = [*_arguments(recipe, folder, translated), f"--iidfile={identity}", f"--file={file}", *_registry_options(access, folder, given)]
 
     def built(text: str, stage: str, *options: str) -> str:
@@ -125,7 +130,7 @@ def _buildah_build(
 def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str]:
     argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={translated.format}"]
     argv += ["--layers", "--force-rm", "--identity-label=false"]
-    argv += [f"--timestamp={recipe.source.epoch}", f"--secret=id=pip,src={_pip_conf(folder, translated)}"]
+    argv += [f"--timestamp={recipe.source.epoch}", *_secret_options(recipe, folder)]
     if translated.files:
         argv.append(f"--build-context={containerfile.FILES}={folder / containerfile.FILES}")
     # The copied context contains no ignored files.
@@ -136,12 +141,30 @@ def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str
     return argv + [f"--build-arg={name}={value}" for name, value in sorted(recipe.all_arguments.items())]
 
 
-def _pip_conf(folder: Path, translated: Translated) -> Path:
-    settings = folder / "pip.conf"
-    settings.touch(mode=0o600)
-    if "pip" in translated.text and "secret" in translated.text:  # pip takes half a second to start
-        settings.write_text(machine.pip_conf(machine.read_pip_settings()))
-    return settings
+def _secret_options(recipe: Recipe, folder: Path) -> Iterator[str]:
+    """Write each secret to a file that only we can read, beside the context."""
+    text, values = recipe.translated.text, dict(recipe.secrets)
+    if containerfile.PIP not in values:
+        is_used = "secret" in text and containerfile.PIP in text  # pip takes half a second to start
+        values[containerfile.PIP] = machine.pip_conf(machine.read_pip_settings()).encode() if is_used else b""
+    for name, value in values.items():
+        file = folder / f"secret-{name}"
+        file.touch(mode=0o600)
+        file.write_bytes(value)
+        yield f"--secret=id={name},src={file}"
+
+
+def _refuse_secrets(raw: Layout, recipe: Recipe) -> None:
+    """Raise ``InvalidInput`` if a step has put a secret into the image, as ``npm config set`` does."""
+    manifest = raw.manifest()
+    blobs = [Descriptor.from_json(each).digest for each in (manifest["config"], *manifest["layers"])]
+    found = {name for blob in blobs if str(blob) not in recipe.base_layers for name in secrets.found_in(raw.blob(blob), recipe.secrets)}
+    if found:
+        raise InvalidInput(
+            f"the image of {recipe.name} contains the value of the build secret {', '.join(sorted(found))}, so it was not pushed\n"
+            f"  next:  in {recipe.containerfile}, mount the secret where it is read, or remove its copy in the same RUN; "
+            "keep its file out of the context"
+        )
 
 
 def _kept_image(
@@ -189,17 +212,13 @@ def _registry_options(access: Access, folder: Path, given: Path) -> list[str]:
     return options
 
 
-def _translated(recipe: Recipe, folder: Path) -> Translated:
-    """Translate the Containerfile for buildah. Write its files outside of the context, so that ``COPY .`` does not copy them."""
-    text = (recipe.source.path / recipe.containerfile).read_text(errors="surrogateescape")
-    given = containerfile.Given(recipe.stage, recipe.all_arguments, partial(digest_of, recipe.source))
-    translated = containerfile.translate(text, recipe.containerfile, given)
-    for path, content in translated.files.items():
+def _write_heredocs(recipe: Recipe, folder: Path) -> None:
+    """Write these files outside of the context, so that ``COPY .`` does not copy them."""
+    for path, content in recipe.translated.files.items():
         file = folder / containerfile.FILES / path
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(content, errors="surrogateescape")
         os.utime(file, (recipe.source.epoch, recipe.source.epoch))
-    return translated
 
 
 def _kept(access: Access, path: Path) -> Path | None:
@@ -215,13 +234,13 @@ def _kept(access: Access, path: Path) -> Path | None:
 class _Output:
     """Collects the output of a build: the current step and the last lines."""
 
-    def __init__(self, name: str, on_step: Callable[[str], None], as_written: Callable[[str], str]) -> None:
-        self._name, self._on_step, self._as_written = name, on_step, as_written
+    def __init__(self, name: str, on_step: Callable[[str], None], shown: Callable[[str], str]) -> None:
+        self._name, self._on_step, self._shown = name, on_step, shown
         self.step = ""
         self.lines: deque[str] = deque(maxlen=_SHOWN_LINES)
 
     def take(self, line: str) -> None:
-        line = self._as_written(line)
+        line = self._shown(line)
         self.lines.append(line)
         match = _STEP.match(line)
         if match:

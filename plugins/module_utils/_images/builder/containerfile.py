@@ -11,22 +11,26 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.build_cache import key_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import copied, mounts, parsing
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import HEREDOC, Instruction, Stage
 
 FILES = "slipway-heredocs"
 """Name of the build context with the files of heredocs."""
+PIP = "pip"
+"""The secret that every build has."""
 _instructions = parsing.instructions
 _FROM = re.compile(r"(\S+)(?:\s+AS\s+(\S+))?", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)\}")
 _REFERENCE = re.compile(r"""\\.|'[^']*'|\$\{?(\w+)""")
 """Finds variables, and passes over the text in which a $ means none."""
+_EXEC = 'exec "$@"'
 _EXPANDED = ("ADD", "COPY", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR")
 _SETTINGS = ("", "CMD", "ENTRYPOINT", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "WORKDIR")
 """Instructions that depend on nothing but their text and their stage. The empty word is that of comments."""
@@ -36,12 +40,13 @@ _SETTINGS = ("", "CMD", "ENTRYPOINT", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "U
 class Given:
     """The inputs of a build beside its file. ``target``: the stage to build, or empty for the last.
 
-    ``digest`` returns a digest of the files that match some patterns.
+    ``digest`` returns a digest of the files that match some patterns. ``secrets`` are names.
     """
 
     target: str = ""
     arguments: Mapping[str, str] = field(default_factory=dict)
     digest: Callable[[Sequence[str]], str] = lambda _: ""
+    secrets: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -49,12 +54,14 @@ class Translated:
     """``instructions``: the text of each, with its line in the file. ``files``: contents by path, for the build context ``FILES``.
 
     ``shell``: whether SHELL is used, which only builds in Docker's format respect. ``written``: pieces of the text, each with its original.
+    ``notes`` name what has no effect.
     """
 
     instructions: tuple[tuple[int, str], ...]
     files: dict[str, str] = field(default_factory=dict)
     shell: bool = False
     written: tuple[tuple[str, str], ...] = ()
+    notes: tuple[str, ...] = ()
 
     @property
     def text(self) -> str:
@@ -122,10 +129,25 @@ def translate(text: str, name: str, given: Given | None = None) -> Translated:
     """Return the text for buildah. Raise ``InvalidInput`` with file and line for a heredoc that has no equivalent."""
     given = given or Given()
     file = parsing.parse(text, name, given.arguments)
+    notes = tuple(_secrets(file.needed(given.target), name, given.secrets))
     work = _Translation(name, file, given)
     found = [(each.line, each.raw) for each in file.head] + [pair for stage in file.stages for pair in work.of(stage)]
     shell = any(each.word == "SHELL" for stage in file.stages for each in stage.instructions)
-    return Translated(tuple(found), work.files, shell, tuple(work.written))
+    return Translated(tuple(found), work.files, shell, tuple(work.written), notes)
+
+
+def _secrets(stages: Sequence[Stage], name: str, secrets: Sequence[str]) -> Iterator[str]:
+    """Compare the secrets that steps mount with those of the build. Raise ``InvalidInput`` for a required one that it lacks."""
+    used = set()
+    found = [(each, mount) for stage in stages for each in stage.instructions for mount in each.mounts if mount.get("type") == "secret"]
+    for each, mount in found:
+        used.add(secret := mounts.secret_id(mount, each))
+        if secret not in (*secrets, PIP):
+            said = printable(f"{name}:{each.line}: the build has no secret {secret}; add it to metadata.slipway.build.secrets")
+            if mounts.is_required(mount):
+                raise InvalidInput(said)
+            yield said
+    yield from (f"{name} does not use the secret {each}; write RUN --mount=type=secret,id={each}" for each in secrets if each not in used)
 
 
 class _Translation:
@@ -143,14 +165,15 @@ class _Translation:
             if each.word == "SHELL":
                 shell = _shell(each, self._name)
             if each.word == "RUN":
-                text = _run(each, self._flags(each, stage) if stage.number in self._needed else each.flag_text, shell)
+                flags = self._flags(each, stage) if stage.number in self._needed else each.flag_text
+                text = _run(each, flags, shell, mounts.exports(each, self._given.secrets))
             else:
                 text = _copy(each, self.files, self._name) if each.word in ("COPY", "ADD") else each.raw
             found.append((each.line, self._marked(each, text) if each.word in _EXPANDED else text))
         return found
 
     def _flags(self, each: Instruction, stage: Stage) -> str:
-        flags = list(mounts.translated(each))
+        flags = list(mounts.translated(each, self._given.secrets))
         if inputs := self._mounted(each, stage):
             flags.append(f"--mount=type=secret,id=slipway-{key_of(inputs)}")  # no such secret exists, so nothing is mounted
         if flags == each.flags:
@@ -165,7 +188,10 @@ class _Translation:
         stages = [other for origin in origins for other in self._file.needed(str(origin.number))]
         patterns = [*copied.patterns(each), *copied.of_stages(stages)]
         steps = [(one.raw, one.heredocs, one.variables) for other in stages for one in other.instructions]
-        return {"files": self._given.digest(patterns), "stages": ascii(steps)} if patterns or steps else {}
+        secrets = [name for mount in each.mounts if mount.get("type") == "secret" and (name := mounts.secret_id(mount, each)) in self._given.secrets]
+        if not (patterns or steps or secrets):
+            return {}
+        return {"files": self._given.digest(patterns), "stages": ascii(steps), "secrets": " ".join(self._given.secrets)}
 
     def _marked(self, each: Instruction, text: str) -> str:
         """Put a variable without a value before the first argument. buildah 1.28 would keep ``ENV A=$B`` from its cache after B has changed."""
@@ -223,10 +249,12 @@ def _shell(each: Instruction, name: str) -> list[str]:
     return value
 
 
-def _run(each: Instruction, flags: str, shell: list[str]) -> str:
-    """Return a RUN with these flags. With heredocs, it passes the whole script as an argument."""
+def _run(each: Instruction, flags: str, shell: list[str], exports: str) -> str:
+    """Return a RUN with these flags, and the commands ``exports`` before its own. With heredocs, it passes the whole script as an argument."""
     if not each.heredocs:
-        return each.raw if flags == each.flag_text else f"{each.lead}{flags}{each.command}\n"
+        if exports and (program := parsing.as_list(each.command)):
+            return f"RUN {flags}{json.dumps(['/bin/sh', '-c', exports + _EXEC, 'sh', *program])}\n"
+        return each.raw if flags == each.flag_text else f"{each.lead}{flags}{exports}{each.command}\n"
     is_plain = each.rest.startswith(each.flag_text + each.command[:1])
     command = each.rest[len(each.flag_text) :] if is_plain else each.command
     if HEREDOC.fullmatch(each.command):
@@ -235,7 +263,7 @@ def _run(each: Instruction, flags: str, shell: list[str]) -> str:
             script = f"cat > /tmp/heredoc <<'SLIPWAY-END'\n{script}SLIPWAY-END\nchmod 0700 /tmp/heredoc && /tmp/heredoc && rm /tmp/heredoc\n"
     else:
         script = command + "\n" + "".join(f"{body}{mark}\n" for mark, _, body in each.heredocs)
-    return f"RUN {flags}{json.dumps([*shell, script])}\n"
+    return f"RUN {flags}{json.dumps([*shell, exports + script])}\n"
 
 
 def _copy(each: Instruction, files: dict[str, str], name: str) -> str:

@@ -34,9 +34,15 @@ class Rule:
     keeps: bool
 
 
-def read(folder: Path) -> tuple[Rule, ...]:
+def find(folder: Path, containerfile: str = "") -> Path | None:
+    """Return the file with the rules of a folder. One that is named after the Containerfile comes first, as in Docker."""
+    names = [*(containerfile + name for name in _NAMES), *_NAMES]
+    return next((folder / name for name in names if (folder / name).is_file()), None)
+
+
+def read(folder: Path, containerfile: str = "") -> tuple[Rule, ...]:
     """Read the rules of a folder; none if it has no such file. Raise ``OSError`` or ``InvalidInput`` if the file can't be read."""
-    file = next((folder / name for name in _NAMES if (folder / name).is_file()), None)
+    file = find(folder, containerfile)
     try:
         lines = read_text(file, IGNORE, "surrogateescape").split("\n") if file else []
     except UnicodeDecodeError as error:  # UTF-16, to which a line in UTF-8 was added

@@ -8,7 +8,8 @@ Source: https://docs.docker.com/reference/dockerfile/ ("RUN --mount").
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator
+import shlex
+from collections.abc import Collection, Iterator
 
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import Instruction
@@ -17,26 +18,55 @@ WORKDIR = "\0workdir"
 """Stands for a working directory that only the built stage can tell."""
 
 
-def translated(each: Instruction) -> Iterator[str]:
-    """Return the flags of a RUN."""
-    earlier: list[dict[str, str]] = []
-    caches = sum(mount.get("type") == "cache" for mount in each.mounts)
+def translated(each: Instruction, secrets: Collection[str]) -> Iterator[str]:
+    """Return the flags of a RUN. ``secrets``: the names of those that the build has."""
+    caches = [at for at, flag in enumerate(each.flags) if parsing.mount_options(flag).get("type") == "cache"]
     locks = any(mount.get("sharing") in ("locked", "private") for mount in each.mounts)
-    for flag in each.flags:
+    previous = "bind"
+    for at, flag in enumerate(each.flags):
         if not flag.startswith("--mount="):
             yield flag
             continue
         written = parsing.mount_options(flag)
         options = _placed(written, each)
         # buildah 1.28 gives a mount without a type that of the mount before.
-        if "type" not in options and any(other.get("type", "bind") != "bind" for other in earlier):
+        if "type" not in options and previous != "bind":
             options = {"type": "bind", **options}
-        earlier.append(options)
+        previous = options.get("type", "bind")
         # It frees only the lock of a step's last cache, and the next step would wait for ever. So that one locks for all.
-        if locks and options.get("type") == "cache":
-            is_last = sum(other.get("type") == "cache" for other in earlier) == caches
-            options = options | {"sharing": "locked" if is_last else "shared"}
-        yield flag if options == written else as_flag(options)
+        if locks and at in caches:
+            options = options | {"sharing": "locked" if at == caches[-1] else "shared"}
+        for result in _of_secret(options, each, secrets) if previous == "secret" else [options]:
+            yield flag if result == written else as_flag(result)
+
+
+def secret_id(options: dict[str, str], each: Instruction) -> str:
+    name = options.get("source") or options.get("id") or posixpath.basename(options.get("target", ""))
+    return parsing.expand(name, each.variables) or name
+
+
+def is_required(options: dict[str, str]) -> bool:
+    return options.get("required", "false").lower() in ("", "1", "t", "true")
+
+
+def exports(each: Instruction, secrets: Collection[str]) -> str:
+    """Return the commands of a shell that set the variables of ``env=``, which buildah lacks."""
+    found = [mount for mount in each.mounts if mount.get("type") == "secret" and "env" in mount and secret_id(mount, each) in secrets]
+    return "".join(f'export {shlex.quote(mount["env"])}="$(cat {shlex.quote(_file_of(mount))})"; ' for mount in found)
+
+
+def _file_of(options: dict[str, str]) -> str:
+    return f"/run/secrets/variable-{options['env']}"
+
+
+def _of_secret(options: dict[str, str], each: Instruction, secrets: Collection[str]) -> Iterator[dict[str, str]]:
+    """Return a mount for the variable, and one for the file. buildah knows a secret only by ``id``, and needs a value for ``required``."""
+    name = secret_id(options, each)
+    if "env" in options and name in secrets:
+        yield {"type": "secret", "id": name, "target": _file_of(options), "mode": "0444"}  # every user may read a variable
+    if "env" not in options or "target" in options:
+        kept = {key: value or "true" for key, value in options.items() if key not in ("source", "env")}
+        yield kept if "id" in kept and "source" not in options else kept | {"id": name}
 
 
 def as_flag(options: dict[str, str]) -> str:

@@ -8,16 +8,17 @@ Each image is labelled with a key over all its inputs. An image with the wanted 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+import os
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from io import BytesIO
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, Unreachable, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -28,7 +29,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_repository
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import buildah, sbom, source
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import (
+    buildah,
+    containerfile,
+    context,
+    copied,
+    ignore,
+    parsing,
+    sbom,
+    secrets,
+    source,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.catalog import registry_files
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.workspace import workspace
 
@@ -49,6 +60,9 @@ class Service:
     arguments: Mapping[str, str]
     licenses: str
     migration_files: Sequence[str] = ()
+    context: str = ""
+    secrets: Sequence[str] = ()
+    commit_argument: str = ""
 
 
 @dataclass(frozen=True)
@@ -63,20 +77,30 @@ class Request:
     cache: Path
     check_mode: bool = False
     progress: Callable[[str], None] = print
+    project: Path = Path()
 
 
 @dataclass(frozen=True)
 class ImageSpec:
-    """A requested image: its source, its key, and its possible tags in order of preference. ``migration``: as in ``Image``."""
+    """A requested image: its source, its key, and its possible tags in order of preference. ``migration``: as in ``Image``.
+
+    ``containerfile`` is relative to the source.
+    """
 
     service: Service
     source: source.Source
     key: str
+    containerfile: str
     migration: str = ""
 
     @property
     def tags(self) -> tuple[str, str]:
         return self.source.tag, f"{self.source.tag}-{self.key[:8]}"
+
+    @property
+    def arguments(self) -> dict[str, str]:
+        name = self.service.commit_argument
+        return {**self.service.arguments, **({name: _revision(self)} if name else {})}
 
 
 # A valid digest that no known content has, so that check mode can plan the steps that follow.
@@ -113,9 +137,13 @@ def ensure(request: Request) -> Result:
     """Ensure that the registry has an image of every service. Run two builds at a time."""
     wanted = [_inspect(request, service) for service in request.services]
     with request.registry, ThreadPoolExecutor(_PARALLEL) as pool:
-        ensured = list(pool.map(lambda one: _ensure_one(request, one), wanted))
-    images = {one.service.name: image for one, (image, _) in zip(wanted, ensured, strict=True)}
-    built = [one.service.name for one, (_, was_built) in zip(wanted, ensured, strict=True) if was_built]
+        found = list(pool.map(partial(_existing, request), wanted))
+        missing = [one for one, (_, exists) in zip(wanted, found, strict=True) if not exists]
+        recipes = _recipes(request, missing)
+        made = [] if request.check_mode else list(pool.map(partial(_build, request), missing, recipes))
+    images = {one.service.name: image for one, (image, _) in zip(wanted, found, strict=True)}
+    built = [one.service.name for one in missing]
+    images |= dict(zip(built, made, strict=not request.check_mode))
     return Result(images, built, {"before": "", "after": "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)})
 
 
@@ -124,7 +152,10 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
     check_repository(service.repository)
     if not (service.source / service.containerfile).is_file():
         raise InvalidInput(f"{service.name} has no {service.source / service.containerfile}: create it, or set containerfile", service=service.name)
-    found = source.identify(service.source, service.containerfile)
+    if service.commit_argument in (*service.arguments, *request.bases):
+        raise InvalidInput(f"{service.name}: the argument {service.commit_argument} is for the commit, but has a value already; choose another name")
+    with wrong_at(service.name):
+        found, file = _identify(request, service)
     if found.dirty:
         state = "has uncommitted changes" if found.revision else "was never committed"
         request.progress(f"image {service.name}: {service.source} {state}, so the tag is derived from its content: {found.tag}")
@@ -133,28 +164,43 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
         "content": found.content,
         "revision": found.revision,
         "url": found.url,
-        "containerfile": service.containerfile,
+        "containerfile": file,
         "licenses": service.licenses,
         **({"stage": service.stage} if service.stage else {}),
+        **({"commit": f"{service.commit_argument} {found.dirty}"} if service.commit_argument else {}),
+        **{f"secret {name}": "" for name in service.secrets},
         **{f"argument {name}": value for name, value in service.arguments.items()},
         # Use the digest only, so that the same base in another registry gives the same image.
         **{f"base {name}": _base_digest(request, name, value) for name, value in request.bases.items()},
     }
-    return ImageSpec(service, found, build_cache.key_of(inputs), _migration(service, found))
+    return ImageSpec(service, found, build_cache.key_of(inputs), file, _migration(service, found, file))
 
 
-def _migration(service: Service, found: source.Source) -> str:
+def _identify(request: Request, service: Service) -> tuple[source.Source, str]:
+    """Return the source, and the path of the Containerfile in it."""
+    if not service.context:
+        return source.identify(service.source, service.containerfile), service.containerfile
+    root = context.root(service.source, service.context, request.project)
+    file = os.path.relpath(service.source.resolve() / service.containerfile, root)
+    if file.startswith("../"):
+        raise InvalidInput(f"{service.containerfile} is outside of the context {root}; write a path in it")
+    return context.identify(root, file, service.stage, {**request.bases, **service.arguments}), file
+
+
+def _migration(service: Service, found: source.Source, file: str) -> str:
     """Hash the files of the migration, and the recipe, which decides what its command does with them."""
-    matched = {pattern: source.matching(found, pattern) for pattern in service.migration_files}
+    folder = copied.literal(os.path.relpath(service.source.resolve(), found.path))
+    matched = {pattern: source.matching(found, f"./{folder}/{pattern}" if service.context else pattern) for pattern in service.migration_files}
     if missing := [printable(pattern) for pattern, files in matched.items() if not files]:
         raise InvalidInput(
             f"{service.name}: metadata.slipway.migrate.files: no file of the build matches {', '.join(missing)}; "
-            f"write paths below {service.source} that neither git nor .containerignore ignores",
+            f"write paths below {service.source} that neither git nor .containerignore ignores"
+            + (f", and that {service.containerfile} copies" if service.context else ""),
             service=service.name,
         )
     if not matched:
         return ""
-    content = source.content_of(found, [service.containerfile, *(name for files in matched.values() for name in files)])
+    content = source.content_of(found, [file, *(name for files in matched.values() for name in files)])
     return build_cache.key_of({"content": content, "stage": service.stage, **{f"argument {name}": value for name, value in service.arguments.items()}})
 
 
@@ -170,8 +216,8 @@ def _pinned(name: str, text: str) -> Reference:
     return reference
 
 
-def _ensure_one(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
-    """Return the image, and whether it had to be built."""
+def _existing(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
+    """Return the image, and whether the registry has it."""
     repository = wanted.service.repository
     try:
         existing, tag = _find(request.registry, wanted)
@@ -185,13 +231,53 @@ def _ensure_one(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
     if existing is not None:
         attached = referrers.referrers(request.registry, repository, existing.digest, names.SPDX)
         if attached or request.check_mode:
-            return _image(request, wanted, tag, existing.digest, str(attached[0].digest) if attached else ""), False
-    if request.check_mode:
-        if absence := request.registry.absence(repository):
-            request.progress(f"image {wanted.service.name}: {absence}")
-        return _image(request, wanted, tag, None), True
+            return _image(request, wanted, tag, existing.digest, str(attached[0].digest) if attached else ""), True
+    if request.check_mode and (absence := request.registry.absence(repository)):
+        request.progress(f"image {wanted.service.name}: {absence}")
+    return _image(request, wanted, tag, None), False
+
+
+def _recipes(request: Request, missing: Sequence[ImageSpec]) -> list[buildah.Recipe]:
+    """Raise ``InvalidInput`` with the problems of all builds, before the first one starts. An image that exists needs no secret."""
+    recipes, problems = [], []
+    for wanted in missing:
+        try:
+            recipes.append(_recipe(request, wanted))
+        except InvalidInput as error:
+            problems += [f"{wanted.service.name}: {line}" for line in error.message.split("\n")]
+    if problems:
+        raise InvalidInput("\n".join(problems))
+    return recipes
+
+
+def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
+    service, values = wanted.service, secrets.read(wanted.service.secrets)
+    text = (wanted.source.path / wanted.containerfile).read_text(errors="surrogateescape")
+    given = containerfile.Given(service.stage, {**request.bases, **wanted.arguments}, partial(source.digest_of, wanted.source), tuple(values))
+    translated = containerfile.translate(text, wanted.containerfile, given)
+    for note in (*translated.notes, *_without_effect(wanted, text)):
+        request.progress(f"image {service.name}: {note}")
+    return buildah.Recipe(
+        service.name, wanted.source, wanted.containerfile, service.stage, request.bases, wanted.arguments, {}, request.cache, translated, values
+    )
+
+
+def _without_effect(wanted: ImageSpec, text: str) -> Iterator[str]:
+    service, root = wanted.service, wanted.source.path
+    declared = {name for stage in parsing.parse(text, "", {}).stages for name in stage.arguments}
+    if service.commit_argument and service.commit_argument not in declared:
+        yield f"{wanted.containerfile} does not use the commit; write ARG {service.commit_argument} below FROM"
+    own, used = ignore.find(service.source.resolve(), service.containerfile), ignore.find(root, wanted.containerfile if service.context else "")
+    if own and not (used and own.samefile(used)):
+        repair = f"rename it to {Path(service.containerfile).name}.dockerignore, with paths from {root}" if service.context else "rename it to .dockerignore"
+        yield f"{own} has no effect; {repair}"
+
+
+def _build(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Image:
+    # Look again: another service may have taken the tag in the same repository.
+    _, tag = _find(request.registry, wanted)
     with workspace(request.cache, request.environment) as folder:
-        return _build_and_push(request, wanted, tag, folder), True
+        return _build_and_push(request, wanted, recipe, tag, folder)
 
 
 def _find(registry: Registry, wanted: ImageSpec) -> tuple[Manifest | None, str]:
@@ -208,19 +294,10 @@ def _find(registry: Registry, wanted: ImageSpec) -> tuple[Manifest | None, str]:
     return None, free
 
 
-def _build_and_push(request: Request, wanted: ImageSpec, tag: str, folder: Path) -> Image:
+def _build_and_push(request: Request, wanted: ImageSpec, recipe: buildah.Recipe, tag: str, folder: Path) -> Image:
     repository, registry = wanted.service.repository, request.registry
     base_layers, origins = _base_layers(request)
-    recipe = buildah.Recipe(
-        wanted.service.name,
-        wanted.source,
-        wanted.service.containerfile,
-        wanted.service.stage,
-        request.bases,
-        wanted.service.arguments,
-        base_layers,
-        request.cache,
-    )
+    recipe = replace(recipe, base_layers=base_layers)
     layout = buildah.build(recipe, folder, request.access, request.environment(), _annotations(request, wanted), request.progress)
     root = layout.root
     request.progress(Passing(f"image {wanted.service.name}: creating the SBOM"))
@@ -300,6 +377,9 @@ def request_from(
             arguments=s["arguments"],
             licenses=s["licenses"] or "",
             migration_files=s.get("migration_files") or (),
+            context=s.get("context") or "",
+            secrets=s.get("secrets") or (),
+            commit_argument=s.get("commit_argument") or "",
         )
         for s in params["services"]
     ]
@@ -307,4 +387,4 @@ def request_from(
     registry = Registry.connect(host, ca_file, auth_file, aws_profile=profile, identity=tls.Identity.from_params(params["registry"]))
     is_given = ca_file or params["registry"].get("client_cert")
     access = buildah.Access(host, registry.certificates if is_given else None, auth_file, partial(ecr.credential, host, profile))
-    return Request(services, params["bases"], registry, access, environment, cache, check_mode, progress)
+    return Request(services, params["bases"], registry, access, environment, cache, check_mode, progress, Path(params.get("project_dir") or "."))

@@ -10,7 +10,8 @@ import re
 import stat
 import tempfile
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import accumulate
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
@@ -81,7 +82,36 @@ def identify(path: Path, containerfile: str) -> Source:
     if not path.is_dir():
         raise InvalidInput(f"the source {path} is not a folder on this machine", path=str(path))
     rules = ignore.read(path)
-    parts = _parts(path, "", lambda name: name != containerfile and ignore.ignored(rules, name))
+    return _source(path, _parts(path, "", lambda name: name != containerfile and ignore.ignored(rules, name)))
+
+
+def identify_part(path: Path, containerfile: str, ignored: Callable[[str], bool]) -> Source:
+    """Identify some files of a large folder. No change of an ignored file counts, not even its removal."""
+    top, *inner = _parts(path, "", ignored)
+    former = _former(path, containerfile)
+    wanted = {*top.files, *(part.prefix.rstrip("/") for part in inner), *(name for name in former if not ignored(name))}
+    needed = {step for name in wanted for step in _steps(name)}
+    # Name whole folders, since git gets these names as arguments.
+    left_out = {next((step for step in _steps(name) if step not in needed), "") for name in (*top.left_out, *former)}
+    return _source(path, [replace(top, left_out=tuple(left_out - {""})), *inner])
+
+
+def _steps(name: str) -> list[str]:
+    """Return a, a/b and a/b/c for a/b/c."""
+    return list(accumulate(name.split("/"), lambda above, step: f"{above}/{step}"))
+
+
+def _former(path: Path, since: str) -> set[str]:
+    """Return the files of the last commit, and those that were removed after the last change of one file."""
+    if not _answers(path, "rev-parse", "--verify", "HEAD"):
+        return set()
+    found = _git(path, "ls-tree", "-r", "-z", "--name-only", "HEAD")
+    if last := _git(path, "log", "-1", "--format=%H", "--", f":(literal){since}").strip():
+        found += _git(path, "log", "-z", "--format=", "--name-only", "--relative", "--no-renames", "--diff-filter=D", f"{last}..HEAD")
+    return set(found.split("\0")) - {""}
+
+
+def _source(path: Path, parts: Sequence[_Part]) -> Source:
     files = tuple(sorted(f"{part.prefix}{name}" for part in parts for name in part.files))
     revision, epoch = parts[0].last_commit
     return Source(path, revision, epoch, not revision or any(part.changed for part in parts), _content(path, files), _url(path), files)
@@ -129,6 +159,17 @@ def containerfile(folder: Path, wanted: str = "Containerfile") -> str:
 def tracked(path: Path) -> tuple[str, ...]:
     """Return the files of a folder that git tracks or would track, whether or not they get into an image."""
     return tuple(f"{part.prefix}{name}" for part in _parts(path, "", lambda _: False) for name in part.files)
+
+
+def links(path: Path) -> dict[str, str]:
+    """Return the symbolic links among the tracked files, with their targets."""
+    parts = _parts(path, "", lambda name: not (path / name).is_symlink())
+    return {f"{part.prefix}{name}": str((part.folder / name).readlink()) for part in parts for name in part.files}
+
+
+def repository(path: Path) -> Path | None:
+    """Return the top of the git repository that contains a folder."""
+    return Path(_git(path, "rev-parse", "--show-toplevel").rstrip("\n")) if _in_git(path) else None
 
 
 def history(path: Path) -> list[str]:

@@ -114,7 +114,15 @@ FORM = [
     ),
     # what is ours
     ("    build:", "    biuld:", "6:5: metadata.slipway.biuld: unknown key; did you mean `build`?"),
-    ("containerfile:", "dockerfile:", "6:13: metadata.slipway.build.dockerfile: unknown key; known here: args, containerfile, target"),
+    ("containerfile:", "dockerfile:", "6:13: metadata.slipway.build.dockerfile: unknown key; known here: args, commitArg, containerfile, context"),
+    ("target: runtime", "context: ../other", "6:52: metadata.slipway.build.context: "),
+    ("target: runtime", "commitArg: LEVEL", "6:54: metadata.slipway.build.commitArg: `LEVEL` has a value in `args`; remove it there"),
+    ("target: runtime", "secrets: [a=b]", "6:53: metadata.slipway.build.secrets[0]: "),
+    (
+        "containerfile: Containerfile",
+        "containerfile: ../../D, context: ..",
+        "6:28: metadata.slipway.build.containerfile: `../../D` is outside the build context",
+    ),
     ('LEVEL: "1"', "LEVEL: 1", '6:74: metadata.slipway.build.args.LEVEL: is a number, not a text; write it in quotes: "1"'),
     ("{command: [hello-migrate]}", "{}", "7:5: metadata.slipway.migrate: needs `command` or `args`"),
     (
