@@ -71,6 +71,7 @@ class Builder:
     cache: Path
     environment: Mapping[str, str]
     said: list[str] = field(default_factory=list)
+    auth_file: Path | None = None
 
     def publish(self, repository: str, tag: str = "latest", layer: bytes = b"") -> None:
         layer = layer or _layer()
@@ -84,7 +85,7 @@ class Builder:
     def build(self, folder: Path, arguments: Mapping[str, str] | None = None, **more: Any) -> Built:
         service = services.Service("shop", folder, more.pop("containerfile", "Dockerfile"), more.pop("stage", ""), "shop", arguments or {}, "", **more)
         registry = Registry(self.fake.host, Pool(lambda: trust(None)), scheme="http", sleep=lambda _: None)
-        access = buildah.Access(self.fake.host, None, None)
+        access = buildah.Access(self.fake.host, None, self.auth_file)
         request = services.Request([service], {}, registry, access, lambda: self.environment, self.cache, False, self.said.append)
         image = services.ensure(request).images["shop"]
         manifest = json.loads(self.fake.manifests["shop", image.digest][1])

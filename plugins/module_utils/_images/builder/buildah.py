@@ -8,11 +8,13 @@ a node store them once.
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
@@ -22,20 +24,21 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CREDENTIALS, read_file, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, config_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, Keychain, config_json, default_files
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.tls import Certificates
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, machine, secrets
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, failure, machine, secrets
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import packed as packed_layers
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import Translated
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy
 
 _DEADLINE = 1800.0
-_STEP = re.compile(r"(?:\[\d+/\d+\] )?STEP (\d+)/(\d+): (.*)")
+_STEP = re.compile(r"(?:\[(\d+)/\d+\] )?STEP (\d+)/(\d+): (.*)")
 _DISK_NEEDED = 1 << 30
-_SHOWN_LINES = 20
+_SHOWN_LINES, _SHOWN_WIDTH = 20, 500
 _KEPT = "localhost/slipway-kept"
 
 
@@ -83,7 +86,8 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
     """
     free = shutil.disk_usage(folder).free
     if free < _DISK_NEEDED:
-        raise InvalidInput(f"{folder} has {free >> 20} MiB free, but building {recipe.name} needs {_DISK_NEEDED >> 20} MiB; free some space", free=free)
+        said = f"{folder} has {free >> 20} MiB free, but building {recipe.name} needs {_DISK_NEEDED >> 20} MiB"
+        raise InvalidInput(f"{said}\n  next:  {failure.full_disk(folder, environment)[1]}", free=free)
     context = folder / "context"
     context.mkdir()
     copy(recipe.source, context)
@@ -101,7 +105,8 @@ def _buildah_build(
     translated, masked = recipe.translated, secrets.masking(recipe.secrets)
     _write_heredocs(recipe, folder)
     shown = _Output(recipe.name, on_step, lambda line: masked(translated.as_written(line)))
-    argv = [*_arguments(recipe, folder, translated), f"--iidfile={identity}", f"--file={file}", *_registry_options(access, folder, given)]
+    registry = _registry_options(access, folder, given)
+    argv = [*_arguments(recipe, folder, translated), f"--iidfile={identity}", f"--file={file}", *registry]
 
     def built(text: str, stage: str, *options: str) -> str:
         file.write_text(text, errors="surrogateescape")
@@ -118,13 +123,25 @@ def _buildah_build(
             text = foundation.replaced_by(kept)
         return built(text, recipe.stage), translated
     except CommandFailed as error:
-        last = list(shown.lines)
-        line = translated.line_of(shown.step.partition(": ")[2])
-        place = f" ({recipe.containerfile}, line {line})" if line else ""
-        message = f"building {recipe.name} failed at {shown.step or 'its start'}{place}\n" + "\n".join(last)
-        raise CommandFailed(message, step=shown.step, last_lines=last, status=error.facts.get("status")) from None
+        raise _failed(recipe, shown, error, environment, registry) from None
     finally:
         given.unlink(missing_ok=True)
+
+
+def _failed(recipe: Recipe, shown: _Output, error: CommandFailed, environment: Mapping[str, str], registry: Sequence[str]) -> CommandFailed:
+    """Return the error with step, line and cause, then the last lines, then the repair. ``registry``: buildah's options for it."""
+
+    def pull(image: str) -> list[str]:
+        argv = [command.find("buildah", "buildah"), "pull", *registry, "--", image]
+        return command.run(argv, deadline=_DEADLINE, env=environment, check=False).stderr.split("\n")
+
+    step = shown.step.partition(": ")[2]
+    told = failure.explain(failure.Failed(step, list(shown.of_step), recipe.source, recipe.containerfile, recipe.cache, environment, pull))
+    cause, repair = (f": {shown.cleaned(told[0])}", [f"  next:  {shown.cleaned(told[1])}"]) if told else ("", [])
+    line, last = recipe.translated.line_of(*shown.numbers), list(shown.lines)
+    place = f" ({recipe.containerfile}, line {line})" if line else ""
+    first = f"building {recipe.name} failed at {shown.step[:120] or 'its start'}{place}{cause}"
+    return CommandFailed("\n".join([first, *last, *repair]), step=shown.step, last_lines=last, status=error.facts.get("status"))
 
 
 def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str]:
@@ -199,7 +216,7 @@ def _inspected(image: str, template: str, environment: Mapping[str, str]) -> str
 
 def _registry_options(access: Access, folder: Path, given: Path) -> list[str]:
     """Return the options for credentials and certificates. ``given``: the credentials file to write if there is none yet."""
-    auth_file = access.auth_file or _kept(access, given)
+    auth_file = _with_logins(access.auth_file or _kept(access, given), given)
     options = [f"--authfile={auth_file}"] if auth_file else []
     if access.certificates:
         # This folder replaces certs.d. It has links, so that the key is not copied.
@@ -231,21 +248,45 @@ def _kept(access: Access, path: Path) -> Path | None:
     return path
 
 
-class _Output:
-    """Collects the output of a build: the current step and the last lines."""
+def _with_logins(own: Path | None, path: Path) -> Path | None:
+    """Add the machine's logins to the credentials of our registry, in the file ``path``. A given file hides that of ``podman login`` from buildah."""
+    logins: dict[str, Credential] = {}
+    for file in default_files(os.environ, Path.home()) if own else ():
+        with suppress(InvalidInput):  # a build that needs no login must not fail for it
+            logins = {**Keychain.from_file(file).entries, **logins}
+    if own is None or not logins:
+        return own
+    known = Keychain.from_file(own)
+    more = {name: each for name, each in logins.items() if each.password and name.partition("/")[0] not in {*known.entries, *known.helpers}}
+    settings = read_json(read_file(own, CREDENTIALS).strip() or b"{}", str(own)) or {}
+    settings["auths"] = {**json.loads(config_json(more))["auths"], **(settings.get("auths") or {})}
+    path.touch(mode=0o600)
+    path.write_text(json.dumps(settings))
+    return path
 
-    def __init__(self, name: str, on_step: Callable[[str], None], shown: Callable[[str], str]) -> None:
-        self._name, self._on_step, self._shown = name, on_step, shown
-        self.step = ""
+
+class _Output:
+    """Collects the output of a build: the current step with its numbers, and the last lines. ``cleaned`` prepares a text for people.
+
+    ``of_step`` has the lines of the current step as buildah wrote them, so it may contain secrets.
+    """
+
+    def __init__(self, name: str, on_step: Callable[[str], None], cleaned: Callable[[str], str]) -> None:
+        self._name, self._on_step, self.cleaned = name, on_step, cleaned
+        self.step, self.numbers = "", (1, 1, 0)
         self.lines: deque[str] = deque(maxlen=_SHOWN_LINES)
+        self.of_step: deque[str] = deque(maxlen=10 * _SHOWN_LINES)
 
     def take(self, line: str) -> None:
-        line = self._shown(line)
-        self.lines.append(line)
-        match = _STEP.match(line)
-        if match:
-            self.step = f"STEP {match[1]}/{match[2]}: {match[3]}"
+        if match := _STEP.match(line):
+            self.step = f"STEP {match[2]}/{match[3]}: {self.cleaned(match[4])}"
+            self.numbers = int(match[1] or 1), int(match[2]), int(match[3])
+            self.of_step.clear()
             self._on_step(Passing(f"image {self._name}: {self.step[:120]}"))
+        self.of_step.append(line)
+        # buildah prints whole structures between the action and its error.
+        whole, half = self.cleaned(line), _SHOWN_WIDTH // 2
+        self.lines.append(whole if len(whole) <= _SHOWN_WIDTH else f"{whole[:half]} ... {whole[-half:]}")
 
 
 def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str, str], translated: Translated) -> Layout:

@@ -90,14 +90,16 @@ class Translated:
                 done.append((line, text))
         return replace(self, instructions=tuple(done), written=tuple(written))
 
-    def line_of(self, step: str) -> int:
-        """Return the line of the instruction that buildah reports as a step; 0 if it is not found."""
-        wanted = " ".join(step.split()).casefold()
+    def line_of(self, stage: int, step: int, steps: int) -> int:
+        """Return the line of a step by buildah's numbers, which count from 1; 0 if there is none."""
+        stages: list[list[int]] = [[]]
         for line, text in self.instructions:
-            begin = " ".join(text.partition("\n")[0].rstrip("\\` \r").split()).casefold()
-            if begin and wanted.startswith(begin):
-                return line
-        return 0
+            word = next((each.word for each in _instructions(text, "")), "")
+            stages += [[]] if word == "FROM" else []
+            stages[-1] += [line] if word else []
+        lines = stages[stage] if stage < len(stages) else []
+        inherited = max(steps - len(lines), 0)  # ONBUILD of the base: these steps follow FROM
+        return lines[max(step - 1 - inherited, 0)] if lines and step <= steps else 0
 
 
 @dataclass(frozen=True)

@@ -34,7 +34,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
     containerfile,
     context,
     copied,
+    failure,
     ignore,
+    missing,
     parsing,
     sbom,
     secrets,
@@ -138,11 +140,11 @@ def ensure(request: Request) -> Result:
     wanted = [_inspect(request, service) for service in request.services]
     with request.registry, ThreadPoolExecutor(_PARALLEL) as pool:
         found = list(pool.map(partial(_existing, request), wanted))
-        missing = [one for one, (_, exists) in zip(wanted, found, strict=True) if not exists]
-        recipes = _recipes(request, missing)
-        made = [] if request.check_mode else list(pool.map(partial(_build, request), missing, recipes))
+        absent = [one for one, (_, exists) in zip(wanted, found, strict=True) if not exists]
+        recipes = _recipes(request, absent)
+        made = [] if request.check_mode else list(pool.map(partial(_build, request), absent, recipes))
     images = {one.service.name: image for one, (image, _) in zip(wanted, found, strict=True)}
-    built = [one.service.name for one in missing]
+    built = [one.service.name for one in absent]
     images |= dict(zip(built, made, strict=not request.check_mode))
     return Result(images, built, {"before": "", "after": "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)})
 
@@ -191,9 +193,9 @@ def _migration(service: Service, found: source.Source, file: str) -> str:
     """Hash the files of the migration, and the recipe, which decides what its command does with them."""
     folder = copied.literal(os.path.relpath(service.source.resolve(), found.path))
     matched = {pattern: source.matching(found, f"./{folder}/{pattern}" if service.context else pattern) for pattern in service.migration_files}
-    if missing := [printable(pattern) for pattern, files in matched.items() if not files]:
+    if unmatched := [printable(pattern) for pattern, files in matched.items() if not files]:
         raise InvalidInput(
-            f"{service.name}: metadata.slipway.migrate.files: no file of the build matches {', '.join(missing)}; "
+            f"{service.name}: metadata.slipway.migrate.files: no file of the build matches {', '.join(unmatched)}; "
             f"write paths below {service.source} that neither git nor .containerignore ignores"
             + (f", and that {service.containerfile} copies" if service.context else ""),
             service=service.name,
@@ -237,10 +239,10 @@ def _existing(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
     return _image(request, wanted, tag, None), False
 
 
-def _recipes(request: Request, missing: Sequence[ImageSpec]) -> list[buildah.Recipe]:
+def _recipes(request: Request, absent: Sequence[ImageSpec]) -> list[buildah.Recipe]:
     """Raise ``InvalidInput`` with the problems of all builds, before the first one starts. An image that exists needs no secret."""
     recipes, problems = [], []
-    for wanted in missing:
+    for wanted in absent:
         try:
             recipes.append(_recipe(request, wanted))
         except InvalidInput as error:
@@ -254,17 +256,20 @@ def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
     service, values = wanted.service, secrets.read(wanted.service.secrets)
     text = (wanted.source.path / wanted.containerfile).read_text(errors="surrogateescape")
     given = containerfile.Given(service.stage, {**request.bases, **wanted.arguments}, partial(source.digest_of, wanted.source), tuple(values))
+    file = parsing.parse(text, wanted.containerfile, given.arguments)
+    if problems := list(missing.problems(file.needed(service.stage), wanted.source, wanted.containerfile)):
+        raise InvalidInput("\n".join(problems))
     translated = containerfile.translate(text, wanted.containerfile, given)
-    for note in (*translated.notes, *_without_effect(wanted, text)):
+    for note in (*translated.notes, *_without_effect(wanted, file)):
         request.progress(f"image {service.name}: {note}")
     return buildah.Recipe(
         service.name, wanted.source, wanted.containerfile, service.stage, request.bases, wanted.arguments, {}, request.cache, translated, values
     )
 
 
-def _without_effect(wanted: ImageSpec, text: str) -> Iterator[str]:
+def _without_effect(wanted: ImageSpec, file: parsing.File) -> Iterator[str]:
     service, root = wanted.service, wanted.source.path
-    declared = {name for stage in parsing.parse(text, "", {}).stages for name in stage.arguments}
+    declared = {name for stage in file.stages for name in stage.arguments}
     if service.commit_argument and service.commit_argument not in declared:
         yield f"{wanted.containerfile} does not use the commit; write ARG {service.commit_argument} below FROM"
     own, used = ignore.find(service.source.resolve(), service.containerfile), ignore.find(root, wanted.containerfile if service.context else "")
@@ -276,7 +281,7 @@ def _without_effect(wanted: ImageSpec, text: str) -> Iterator[str]:
 def _build(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Image:
     # Look again: another service may have taken the tag in the same repository.
     _, tag = _find(request.registry, wanted)
-    with workspace(request.cache, request.environment) as folder:
+    with failure.on_full_disk(recipe.name, request.cache, request.environment), workspace(request.cache, request.environment) as folder:
         return _build_and_push(request, wanted, recipe, tag, folder)
 
 

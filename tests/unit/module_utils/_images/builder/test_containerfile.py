@@ -82,10 +82,10 @@ def test_what_has_no_equivalent_is_refused_with_its_line(text: str, message: str
 
 
 @pytest.mark.parametrize(
-    ("step", "line"), [("FROM ${BASE} AS build", 3), ("RUN apt-get update     && echo $((1 << 2))     && true", 4), ("COPY . /app", 8), ("USER x", 0)]
+    ("numbers", "line"), [((1, 1, 3), 3), ((1, 2, 3), 4), ((1, 3, 3), 8), ((2, 3, 3), 16), ((2, 2, 4), 11), ((2, 4, 4), 16), ((3, 1, 1), 0), ((1, 1, 0), 0)]
 )
-def test_a_step_of_buildah_has_a_line(step: str, line: int) -> None:
-    assert translate(PLAIN, "D").line_of(step) == line
+def test_a_step_of_buildah_has_a_line(numbers: tuple[int, int, int], line: int) -> None:
+    assert translate(PLAIN + PLAIN.replace("ARG BASE", ""), "D").line_of(*numbers) == line
 
 
 PINNED = "registry/base@sha256:" + "a" * 64

@@ -158,3 +158,22 @@ def test_output_lacks_the_token_of_a_file(form: str) -> None:
         masked = secrets.masking({"a": value})
         assert masked(f"401 for {token}") == "401 for ***"
         assert masked(base64.b64encode(value).decode()[:76]) == "***"
+
+
+@pytest.mark.parametrize(
+    ("step", "context", "message"),
+    [
+        ("COPY main.js mian.js /", "", "mian.js is not in the build context .*; did you mean `main.js`"),
+        ("COPY ../../lock /", "", "lock is not in the build context .*; it is in .*project, so name that folder in metadata.slipway.build.context"),
+        ("COPY main.js /", "../..", "main.js is not in the build context .*; paths begin at the context, so write apps/web/main.js"),
+        ("RUN --mount=source=apps/web/notes.md,target=/n true", "../..", ".*dockerignore leaves out apps/web/notes.md; add the line !apps/web/notes.md"),
+        ("ADD target/*.jar /", "", "the build does not get target/a.jar, since git .*; commit it, or create it in a stage"),
+        ("COPY empty /", "", "the folder empty is empty"),
+    ],
+)
+def test_a_missing_file_is_named_with_its_cause_before_the_build(fake: FakeRegistry, root: Path, step: str, context: str, message: str) -> None:
+    text = f"FROM scratch AS unused\nCOPY absent /\nFROM scratch\n{step}\n"
+    write(root / "apps/web", {"Dockerfile": text, ".gitignore": "target", "target/a.jar": ""})
+    (root / "apps/web/empty").mkdir()
+    with pytest.raises(InvalidInput, match=f"^web: (apps/web/)?Dockerfile:4: {message}[^\n]*$"):
+        services.ensure(request(fake, root, containerfile="Dockerfile", context=context))

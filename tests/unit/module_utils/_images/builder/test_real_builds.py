@@ -5,13 +5,17 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, config_json
 from support.building import Builder, builder, write
+from support.registry import FakeRegistry, Fault, serve
 
 FILES = {"a.txt": "A", "sub/b.txt": "B"}
 LOCKED = "--mount=type=cache,target=/c,sharing=locked --mount=type=cache,target=/d,sharing=locked"
@@ -97,3 +101,57 @@ def test_a_service_of_a_monorepo_gets_its_files_and_its_commit(real: Builder, tm
     found = real.build(tmp_path / "apps/web", context="../..", commit_argument="SHA")
     assert (found.files["/app/page"], found.files["/app/x"]) == ("P", "X")
     assert found.config["config"]["Env"][-1] == "SHA=" + subprocess.check_output(["git", "-C", tmp_path, "rev-parse", "HEAD"], text=True).strip()
+
+
+@pytest.mark.parametrize(
+    ("steps", "status", "cause", "repair"),
+    [
+        ("FROM node:0", 0, "the registry or its mirror has no image docker.io/library/node:0", "correct the name or the tag"),
+        ("FROM limited", 429, "docker.io limits the rate of pulls", "podman login docker.io.*registries.conf"),
+        ("FROM private", 401, "docker.io refuses docker.io/library/private:latest", "podman login docker.io"),
+        ("FROM down", 503, "docker.io gives no usable answer", "registries.conf"),
+        ("COPY --from=tool:1 /a /a", 403, "docker.io refuses docker.io/library/tool:1", "podman login"),
+        ("COPY --from=frist /a /a", 0, "no earlier stage is named frist", "correct the name"),
+        ("COPY --from=first /a /a", 0, "the stage or image of --from has no /a", "from its root"),
+        ("COPY $HOME /a", 0, "root is not in the build context", "correct the path"),
+    ],
+)
+def test_a_failure_has_its_line_its_cause_and_its_repair(real: Builder, tmp_path: Path, steps: str, status: int, cause: str, repair: str) -> None:
+    body = b'{"errors": [{"code": "TOOMANYREQUESTS"}]}' if status == 429 else b""
+    real.fake.faults = [Fault("GET", "library/(?!base).*/manifests", status, {"Retry-After": "0"}, 99, body=body)] if status else []
+    with pytest.raises(CommandFailed) as caught:
+        real.build(write(tmp_path, {"Dockerfile": f"FROM base AS first\n\nFROM base\n{steps}\n"}))
+    first, *_, last = caught.value.message.split("\n")
+    assert f"(Dockerfile, line 4): {cause}" in first
+    assert re.match(f"  next:  .*{repair}", last)
+
+
+def test_a_login_of_podman_counts_beside_the_credentials_of_our_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
+    with builder(tmp_path) as own, serve(FakeRegistry(users={"me": "word"}, auth="basic")) as private:
+        replace(own, fake=private).publish("base")
+        with Path(own.environment["CONTAINERS_REGISTRIES_CONF"]).open("a") as settings:
+            settings.write(f'[[registry]]\nlocation = "{private.host}"\ninsecure = true\n')
+        write(tmp_path, {"shop/Dockerfile": f"FROM {private.host}/base\nENV A=1\n", "ours.json": '{"auths": {}}'})
+        own.auth_file = tmp_path / "ours.json"
+        with pytest.raises(CommandFailed, match=f"podman login {private.host}$"):
+            own.build(tmp_path / "shop")
+        write(tmp_path, {"containers/auth.json": config_json({private.host: Credential("me", "word")})})
+        assert "A=1" in own.build(tmp_path / "shop").config["config"]["Env"]
+
+
+def test_a_full_disk_is_named_and_its_repair_makes_room(tmp_path: Path) -> None:
+    small = tmp_path / "small"
+    small.mkdir()
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=10m", "tmpfs", small], capture_output=True, check=False).returncode:
+        pytest.skip("can't mount a small disk")
+    try:
+        with builder(tmp_path, small) as own:
+            folder = write(tmp_path / "shop", {"Dockerfile": "FROM base\nCOPY big /\n", "big": "a" * 2_500_000})
+            own.build(folder)
+            with pytest.raises(CommandFailed, match=rf"line 2\): the disk of {small}/.* is too full") as caught:
+                own.build(write(folder, {"big": "b" * 3_000_000}))
+            subprocess.run(caught.value.message.rpartition("builds: ")[2], shell=True, check=True, capture_output=True)
+            own.build(folder)
+    finally:
+        subprocess.run(["umount", "--recursive", small], check=True)

@@ -1,0 +1,74 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the files that a Containerfile copies and the context lacks, and tell why."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import re
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import nearest
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import copied, ignore, source
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import Instruction, Stage
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source
+
+_WILDCARD = re.compile(r"[*?[]")
+
+
+def problems(stages: Sequence[Stage], found: Source, containerfile: str) -> Iterator[str]:
+    """Return a line for each missing file. Paths with variables are left to the build: the base may give them other values."""
+    for each in (each for stage in stages for each in stage.instructions):
+        for path in _lacking(each, found):
+            cause, repair = why(path, found, containerfile)
+            yield printable(f"{containerfile}:{each.line}: {cause}; {repair}")
+
+
+def _lacking(each: Instruction, found: Source) -> list[str]:
+    if "$" in (each.flag_text if each.word == "RUN" else " ".join(each.operands[:-1])):
+        return []
+    paths = [path for path in copied.sources(each) if path and path != "."]
+    absent = [path for path in paths if not _has(found, path)]
+    # Beside other files, a pattern may match nothing.
+    return absent if absent == paths else [path for path in absent if not _WILDCARD.search(path)]
+
+
+def _has(found: Source, path: str) -> bool:
+    """A path may lead through a link, which only the build follows."""
+    folders = [str(each) for each in Path(path).parents[:-1]]
+    through_link = any((found.path / name).is_symlink() for folder in folders for name in source.selected(found, [folder]) if name.count("/") < path.count("/"))
+    return through_link or bool(source.selected(found, [path, copied.literal(path)]))
+
+
+def why(path: str, found: Source, containerfile: str) -> tuple[str, str]:
+    """Return the cause and the repair for a path or pattern that the context lacks."""
+    there = _on_disk(found.path, path)
+    if there is None:
+        return f"{path} is not in the build context {found.path}", _elsewhere(path, found, containerfile)
+    name = str(there.relative_to(found.path))
+    for own in ("", containerfile):
+        if ignore.ignored(ignore.read(found.path, own), name):
+            return f"{ignore.find(found.path, own)} leaves out {name}", f"add the line !{name} at its end"
+    if there.is_dir() and not any(there.iterdir()):
+        return f"the folder {name} is empty, and git keeps no empty folder", "put a file into it, or create it with RUN mkdir"
+    return f"the build does not get {name}, since git or an ignore file leaves it out", "commit it, or create it in a stage of the build"
+
+
+def _on_disk(folder: Path, path: str) -> Path | None:
+    if os.path.lexists(folder / path):
+        return folder / path
+    return min(folder.glob(re.sub(r"\*+", "*", path)), default=None) if _WILDCARD.search(path) else None
+
+
+def _elsewhere(path: str, found: Source, containerfile: str) -> str:
+    if _on_disk(found.path, beside := posixpath.join(posixpath.dirname(containerfile), path)):
+        return f"paths begin at the context, so write {beside}"
+    folder = found.path.resolve()
+    top = source.repository(folder) or folder
+    if above := next((each for each in folder.parents if each.is_relative_to(top) and _on_disk(each, path)), None):
+        return f"it is in {above}, so name that folder in metadata.slipway.build.context"
+    near = nearest(path, [name for name in found.files if name.count("/") == path.count("/")])
+    return f"did you mean `{near}`?" if near else "correct the path, or create the file in a stage of the build"
