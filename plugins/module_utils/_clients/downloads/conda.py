@@ -10,11 +10,14 @@ from __future__ import annotations
 import hashlib
 import os
 import shlex
+import shutil
 import sys
+import tempfile
 from pathlib import Path
 from types import ModuleType
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Missing
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import download, pins
 
 _MIRROR = "SLIPWAY_CONDA_CHANNEL"
@@ -36,6 +39,25 @@ def unpack(package: pins.Conda, work: Path) -> Path:
             download.check(address, hashlib.file_digest(content, "sha256").hexdigest(), package.sha256)
     extract(archive, work / "tree")
     return work / "tree" / "bin"
+
+
+def add_libraries(package: pins.Conda, programs: Path, folder: Path, final: Path) -> None:
+    """Put a package's libraries into ``folder/lib``. Let its unpacked ``programs`` look for them in ``final``, the later name of that folder.
+
+    The programs have a placeholder for this path, which conda replaces in the same way. $ORIGIN fails: buildah starts copies of itself from memory.
+    """
+    path = os.fsencode(final.absolute() / "lib")
+    (folder / "lib").mkdir()
+    for library in package.libraries:
+        with tempfile.TemporaryDirectory(dir=folder) as work:
+            for file in unpack(library, Path(work)).parent.glob("lib/*.so*"):
+                shutil.copy(file, folder / "lib", follow_symlinks=False)
+    for each in read_json_file(programs.parent / "info/paths.json", KEPT)["paths"]:
+        if each.get("file_mode") == "binary" and "prefix_placeholder" in each:
+            file, old = programs.parent / each["_path"], each["prefix_placeholder"].encode()
+            if len(path) > len(old) or b":" in path:
+                raise InvalidInput(f"{package.file} can't be installed in {final}; set XDG_CACHE_HOME to a shorter path without a colon")
+            file.write_bytes(file.read_bytes().replace(old, path.ljust(len(old), b"\0")))
 
 
 def _rattler() -> ModuleType:

@@ -19,12 +19,16 @@ GO_SUMS = {"amd64": "h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM=", "arm64": 
 
 @dataclass(frozen=True)
 class Conda:
-    """A file in conda-forge's folder linux-64, and the programs to take from it. ``wheel``: a package of PyPI with the program, for other architectures."""
+    """A file in conda-forge's folder linux-64, and the programs to take from it. ``wheel``: a package of PyPI with the program, for other architectures.
+
+    ``libraries``: packages with shared libraries that the machine lacks.
+    """
 
     file: str
     sha256: str
     programs: tuple[str, ...]
     wheel: str = ""
+    libraries: tuple[Conda, ...] = ()
 
     @property
     def version(self) -> str:
@@ -42,6 +46,13 @@ class Debian:
 
 PACKAGES: dict[str, Conda | Debian] = {
     "age": Conda("age-1.3.1-hfc2019e_1.conda", "08a4c0253f8a5059fb501092eaf370378d881a885134876d7324774fa5cfbbec", ("age", "age-keygen")),
+    # Its other libraries are those that the machine's own buildah and Python need.
+    "buildah": Conda(
+        "buildah-1.43.0-h280c20c_0.conda",
+        "30708df5ca0a5242d4a582788cfcf8bac44eed29f876f197a8b4b1f3b5a08e8d",
+        ("buildah",),
+        libraries=(Conda("libseccomp-2.6.0-hb03c661_0.conda", "5702c323cc6e1b9327f4f2aad32269301a4189944cdc847ee3ac9d6f96694d24", ()),),
+    ),
     "containerd": Debian("containerd", "1.7.24", ("containerd", "containerd-shim-runc-v2", "ctr")),
     "coredns": Conda("coredns-1.8.4-ha8f183a_0.tar.bz2", "c08a38880c25d4e5ac2be81f308530d3be55a25b7ee6cbeea67552a449273c7e", ("coredns",)),
     "etcd": Debian("etcd-server", "3.5.16", ("etcd",)),

@@ -26,11 +26,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CREDENTIALS, read_file, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, Keychain, config_json, default_files
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.tls import Certificates
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, failure, machine, secrets
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, export, failure, lacking, machine, secrets
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import packed as packed_layers
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import Translated
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.source import Source, copy
@@ -60,7 +61,7 @@ class Recipe:
     """The inputs of a build. ``stage`` is the stage to build, or empty for the last; ``bases`` become build arguments.
 
     ``base_layers`` are the compressed layers of the bases by their ``diff_id``. ``cache`` keeps layers for the next build.
-    ``translated``: the Containerfile for buildah. ``secrets``: values by name.
+    ``translated``: the Containerfile for buildah. ``secrets``: values by name. ``pinned``: whether the pinned buildah builds it.
     """
 
     name: str
@@ -73,10 +74,27 @@ class Recipe:
     cache: Path
     translated: Translated
     secrets: Mapping[str, bytes] = field(repr=False)
+    pinned: bool = False
+
+    @property
+    def program(self) -> str:
+        """The path of buildah. The pinned one exists after ``fetch.ensure``."""
+        return str(fetch.place("buildah", self.cache) / "buildah") if self.pinned else command.find("buildah", "buildah")
 
     @property
     def all_arguments(self) -> dict[str, str]:
         return {**self.bases, **self.arguments}
+
+
+def version(pinned: bool = False) -> lacking.Version:
+    """Return the first two numbers of the version of the machine's buildah, or of the pinned one."""
+    said = fetch.version("buildah") if pinned else command.run([command.find("buildah", "buildah"), "--version"], deadline=_DEADLINE).stdout
+    return tuple(map(int, re.findall(r"\d+", said)[:2]))
+
+
+def needs_pinned(least: lacking.Version) -> bool:
+    """Tell whether the pinned buildah builds a file that needs this version. It builds no other, because it gives other digests."""
+    return least > lacking.OLDEST and least > version() and fetch.available("buildah")
 
 
 def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str, str], annotated: Mapping[str, str], on_step: Callable[[str], None]) -> Layout:
@@ -89,8 +107,9 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
         said = f"{folder} has {free >> 20} MiB free, but building {recipe.name} needs {_DISK_NEEDED >> 20} MiB"
         raise InvalidInput(f"{said}\n  next:  {failure.full_disk(folder, environment)[1]}", free=free)
     context = folder / "context"
-    context.mkdir()
-    copy(recipe.source, context)
+    for place in (context, *(folder / name for name in recipe.translated.writable)):
+        place.mkdir()
+        copy(recipe.source, place)
     image, translated = _buildah_build(recipe, folder, context, access, environment, on_step)
     raw = export.to_layout(image, folder / "raw", recipe.cache, environment)
     _refuse_secrets(raw, recipe)
@@ -145,11 +164,10 @@ def _failed(recipe: Recipe, shown: _Output, error: CommandFailed, environment: M
 
 
 def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str]:
-    argv = [command.find("buildah", "buildah"), "build", "--isolation=chroot", f"--format={translated.format}"]
+    argv = [recipe.program, "build", "--isolation=chroot", f"--format={translated.format}"]
     argv += ["--layers", "--force-rm", "--identity-label=false"]
     argv += [f"--timestamp={recipe.source.epoch}", *_secret_options(recipe, folder)]
-    if translated.files:
-        argv.append(f"--build-context={containerfile.FILES}={folder / containerfile.FILES}")
+    argv += [f"--build-context={name}={folder / name}" for name in (*([containerfile.FILES] if translated.files else []), *translated.writable)]
     # The copied context contains no ignored files.
     argv.append("--ignorefile=/dev/null")
     bundle = machine.bundle()
@@ -302,6 +320,7 @@ def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str,
             continue
         packed, new_id = packed_layers.ensure(recipe.cache, raw.blob(Descriptor.from_json(old).digest), diff_id, recipe.source.epoch)
         link = layout.path / "layer"
+        link.unlink(missing_ok=True)  # it stays if the layout had the same layer already
         link.hardlink_to(packed)
         layers.append(layout.add_file(link, names.LAYER))
         diff_ids.append(new_id)

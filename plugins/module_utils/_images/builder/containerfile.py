@@ -11,14 +11,14 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.build_cache import key_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import copied, mounts, parsing
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import copied, lacking, mounts, parsing, stages
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import HEREDOC, Instruction, Stage
 
 FILES = "slipway-heredocs"
@@ -28,10 +28,7 @@ PIP = "pip"
 _instructions = parsing.instructions
 _FROM = re.compile(r"(\S+)(?:\s+AS\s+(\S+))?", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)\}")
-_REFERENCE = re.compile(r"""\\.|'[^']*'|\$\{?(\w+)""")
-"""Finds variables, and passes over the text in which a $ means none."""
 _EXEC = 'exec "$@"'
-_EXPANDED = ("ADD", "COPY", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR")
 _SETTINGS = ("", "CMD", "ENTRYPOINT", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "WORKDIR")
 """Instructions that depend on nothing but their text and their stage. The empty word is that of comments."""
 
@@ -41,12 +38,15 @@ class Given:
     """The inputs of a build beside its file. ``target``: the stage to build, or empty for the last.
 
     ``digest`` returns a digest of the files that match some patterns. ``secrets`` are names.
+    ``idle``: the lines of instructions that copy nothing. ``version``: that of the machine's buildah.
     """
 
     target: str = ""
     arguments: Mapping[str, str] = field(default_factory=dict)
     digest: Callable[[Sequence[str]], str] = lambda _: ""
     secrets: Sequence[str] = ()
+    idle: Collection[int] = ()
+    version: Callable[[], lacking.Version] = lambda: lacking.OLDEST
 
 
 @dataclass(frozen=True)
@@ -54,7 +54,7 @@ class Translated:
     """``instructions``: the text of each, with its line in the file. ``files``: contents by path, for the build context ``FILES``.
 
     ``shell``: whether SHELL is used, which only builds in Docker's format respect. ``written``: pieces of the text, each with its original.
-    ``notes`` name what has no effect.
+    ``notes`` name what has no effect. ``writable``: build contexts that are copies of the main one.
     """
 
     instructions: tuple[tuple[int, str], ...]
@@ -62,6 +62,7 @@ class Translated:
     shell: bool = False
     written: tuple[tuple[str, str], ...] = ()
     notes: tuple[str, ...] = ()
+    writable: tuple[str, ...] = ()
 
     @property
     def text(self) -> str:
@@ -128,21 +129,28 @@ class Foundation:
 
 
 def translate(text: str, name: str, given: Given | None = None) -> Translated:
-    """Return the text for buildah. Raise ``InvalidInput`` with file and line for a heredoc that has no equivalent."""
+    """Return the text for buildah. Raise ``InvalidInput`` with file and line for all that has no equivalent."""
     given = given or Given()
     file = parsing.parse(text, name, given.arguments)
-    notes = tuple(_secrets(file.needed(given.target), name, given.secrets))
+    needed = file.needed(given.target)
+    if given.target and not needed:
+        raise InvalidInput(printable(f"{name} has no stage {given.target}; correct the target, or write FROM ... AS {given.target}"))
+    if problems := list(lacking.problems(needed, file.head if needed else [], given.version)):
+        raise InvalidInput("\n".join(f"{name}:{line}: {text}" for line, text in problems))
+    notes = tuple(_secrets(needed, name, given.secrets))
+    writable = tuple(context for stage in needed for each in stage.instructions if (context := mounts.writable_context(each)))
     work = _Translation(name, file, given)
     found = [(each.line, each.raw) for each in file.head] + [pair for stage in file.stages for pair in work.of(stage)]
     shell = any(each.word == "SHELL" for stage in file.stages for each in stage.instructions)
-    return Translated(tuple(found), work.files, shell, tuple(work.written), notes)
+    return Translated(tuple(found), work.files, shell, tuple(work.written), notes, writable)
 
 
-def _secrets(stages: Sequence[Stage], name: str, secrets: Sequence[str]) -> Iterator[str]:
+def _secrets(needed: Sequence[Stage], name: str, secrets: Sequence[str]) -> Iterator[str]:
     """Compare the secrets that steps mount with those of the build. Raise ``InvalidInput`` for a required one that it lacks."""
     used = set()
-    found = [(each, mount) for stage in stages for each in stage.instructions for mount in each.mounts if mount.get("type") == "secret"]
-    for each, mount in found:
+    found = [(each, mount) for stage in needed for each in stage.instructions for mount in each.mounts]
+    yield from (f"{name}:{each.line}: the build has no SSH agent for this mount" for each, mount in found if mount.get("type") == "ssh")
+    for each, mount in (pair for pair in found if pair[1].get("type") == "secret"):
         used.add(secret := mounts.secret_id(mount, each))
         if secret not in (*secrets, PIP):
             said = printable(f"{name}:{each.line}: the build has no secret {secret}; add it to metadata.slipway.build.secrets")
@@ -163,7 +171,9 @@ class _Translation:
 
     def of(self, stage: Stage) -> list[tuple[int, str]]:
         shell, found = ["/bin/sh", "-c"], []
-        for each in stage.instructions:
+        for each in stages.instructions(stage, self._file, self._given.version):
+            if each.line in self._given.idle:  # buildah would fail
+                continue
             if each.word == "SHELL":
                 shell = _shell(each, self._name)
             if each.word == "RUN":
@@ -171,7 +181,7 @@ class _Translation:
                 text = _run(each, flags, shell, mounts.exports(each, self._given.secrets))
             else:
                 text = _copy(each, self.files, self._name) if each.word in ("COPY", "ADD") else each.raw
-            found.append((each.line, self._marked(each, text) if each.word in _EXPANDED else text))
+            found.append((each.line, self._marked(each, text) if each.word in parsing.EXPANDING else text))
         return found
 
     def _flags(self, each: Instruction, stage: Stage) -> str:
@@ -187,9 +197,9 @@ class _Translation:
     def _mounted(self, each: Instruction, stage: Stage) -> dict[str, str]:
         """Return what decides the content of a step's mounts. buildah 1.28 would take the step from its cache after a change."""
         origins = [found for name in each.origins if (found := self._file.stage(name, stage.number))]
-        stages = [other for origin in origins for other in self._file.needed(str(origin.number))]
-        patterns = [*copied.patterns(each), *copied.of_stages(stages)]
-        steps = [(one.raw, one.heredocs, one.variables) for other in stages for one in other.instructions]
+        before = [other for origin in origins for other in self._file.needed(str(origin.number))]
+        patterns = [*copied.patterns(each), *copied.of_stages(before)]
+        steps = [(one.raw, one.heredocs, one.variables) for other in before for one in other.instructions]
         secrets = [name for mount in each.mounts if mount.get("type") == "secret" and (name := mounts.secret_id(mount, each)) in self._given.secrets]
         if not (patterns or steps or secrets):
             return {}
@@ -198,11 +208,11 @@ class _Translation:
     def _marked(self, each: Instruction, text: str) -> str:
         """Put a variable without a value before the first argument. buildah 1.28 would keep ``ENV A=$B`` from its cache after B has changed."""
         own = each if text == each.raw else next(_instructions(text, self._name))
-        used = [match for match in _REFERENCE.finditer(own.command) if match[1] in each.arguments]
+        used = {at: name for at, name in parsing.references(own.command) if name in each.arguments}
         if not used:
             return text
-        at = used[0].start()
-        mark = "${slipway_" + key_of({match[1]: ascii((each.variables[match[1]], each.arguments[match[1]])) for match in used}) + "}"
+        at = min(used)
+        mark = "${slipway_" + key_of({name: ascii((each.variables[name], each.arguments[name])) for name in used.values()}) + "}"
         self.written.append((mark, ""))
         return f"{each.lead}{own.flag_text}{own.command[:at]}{mark}{own.command[at:]}\n"
 

@@ -1,16 +1,17 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the files that a Containerfile copies and the context lacks, and tell why."""
+"""Find the files that a Containerfile copies and the context lacks, and tell why. Find its bases without a name, too."""
 
 from __future__ import annotations
 
 import os
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import nearest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import copied, ignore, source
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import Instruction, Stage
@@ -19,21 +20,38 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder.s
 _WILDCARD = re.compile(r"[*?[]")
 
 
-def problems(stages: Sequence[Stage], found: Source, containerfile: str) -> Iterator[str]:
-    """Return a line for each missing file. Paths with variables are left to the build: the base may give them other values."""
+def check(stages: Sequence[Stage], found: Source, containerfile: str, arguments: Collection[str]) -> dict[int, str]:
+    """Raise ``InvalidInput`` with a line for each missing file. Return a note for each instruction whose patterns match nothing, by line."""
+    problems, idle = [f"{containerfile}:{text}" for stage in stages if (text := _without_base(stage, arguments))], {}
     for each in (each for stage in stages for each in stage.instructions):
-        for path in _lacking(each, found):
-            cause, repair = why(path, found, containerfile)
-            yield printable(f"{containerfile}:{each.line}: {cause}; {repair}")
+        paths = _paths(each)
+        absent = [path for path in paths if not _has(found, path)]
+        is_idle = 0 < len(absent) == (len(paths) if each.word == "RUN" else len(each.operands) - 1)
+        for path in absent:
+            # As in Docker, a pattern may match nothing. Alone, it needs its folder.
+            folder = posixpath.dirname(_WILDCARD.split(path)[0])
+            if each.word == "RUN" or not _WILDCARD.search(path) or (is_idle and folder and not _has(found, folder)):
+                problems.append(printable(f"{containerfile}:{each.line}: {'; '.join(why(path, found, containerfile))}"))
+        if is_idle:
+            idle[each.line] = printable(f"{containerfile}:{each.line} copies nothing: {why(absent[0], found, containerfile)[0]}")
+    if problems:
+        raise InvalidInput("\n".join(problems))
+    return idle
 
 
-def _lacking(each: Instruction, found: Source) -> list[str]:
+def _without_base(stage: Stage, arguments: Collection[str]) -> str:
+    first = stage.instructions[0]
+    name = re.fullmatch(r"\$\{?(\w+)\}?", "".join(first.operands[:1]))
+    if not name or name[1] in arguments or first.variables.get(name[1], "") != "":
+        return ""
+    return f"{first.line}: the argument {name[1]} has no value; give it one above the first FROM, or in metadata.slipway.build.args"
+
+
+def _paths(each: Instruction) -> list[str]:
+    """Paths with variables are left to the build: the base may give them other values."""
     if "$" in (each.flag_text if each.word == "RUN" else " ".join(each.operands[:-1])):
         return []
-    paths = [path for path in copied.sources(each) if path and path != "."]
-    absent = [path for path in paths if not _has(found, path)]
-    # Beside other files, a pattern may match nothing.
-    return absent if absent == paths else [path for path in absent if not _WILDCARD.search(path)]
+    return [path for path in copied.sources(each) if path and path != "."]
 
 
 def _has(found: Source, path: str) -> bool:

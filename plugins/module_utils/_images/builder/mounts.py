@@ -28,7 +28,7 @@ def translated(each: Instruction, secrets: Collection[str]) -> Iterator[str]:
             yield flag
             continue
         written = parsing.mount_options(flag)
-        options = _placed(written, each)
+        options = _placed(_renamed(written, each), each)
         # buildah 1.28 gives a mount without a type that of the mount before.
         if "type" not in options and previous != "bind":
             options = {"type": "bind", **options}
@@ -38,6 +38,21 @@ def translated(each: Instruction, secrets: Collection[str]) -> Iterator[str]:
             options = options | {"sharing": "locked" if at == caches[-1] else "shared"}
         for result in _of_secret(options, each, secrets) if previous == "secret" else [options]:
             yield flag if result == written else as_flag(result)
+
+
+def _renamed(options: dict[str, str], each: Instruction) -> dict[str, str]:
+    if options.get("type") == "tmpfs":
+        return {"tmpfs-size" if key == "size" else key: value for key, value in options.items()}
+    return options | {"from": writable_context(each)} if _writes_context(options) else options
+
+
+def writable_context(each: Instruction) -> str:
+    """Return the name of the step's own copy of the context; "" if it needs none. buildah 1.28 would show its writes to later steps."""
+    return f"slipway-writable-{each.line}" if any(map(_writes_context, each.mounts)) else ""
+
+
+def _writes_context(options: dict[str, str]) -> bool:
+    return options.get("type", "bind") == "bind" and "from" not in options and ("rw" in options or "readwrite" in options)
 
 
 def secret_id(options: dict[str, str], each: Instruction) -> str:

@@ -20,6 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 Variables = Mapping[str, str | None]
 
 HEREDOC = re.compile(r"(?<!\S)\d*<<(-?)(['\"]?)([^\s'\"<>|&;()]+)\2(?=\s|\Z)")
+EXPANDING = ("ADD", "COPY", "ENV", "EXPOSE", "LABEL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR")
+"""Instructions of a stage in which the builder replaces variables."""
 _ESCAPE = re.compile(r"#\s*escape\s*=\s*(\S)\s*\Z", re.IGNORECASE)
 _DIRECTIVE = re.compile(r"#\s*\w+\s*=")
 _INSTRUCTION = re.compile(r"\s*([A-Za-z]+)\s+(.*)", re.DOTALL)
@@ -182,6 +184,16 @@ def expand(word: str, variables: Variables) -> str | None:
 
     text = _VARIABLE.sub(value, word)
     return None if re.search(r"[$\\']", text) else text.replace('"', "")
+
+
+def references(text: str) -> Iterator[tuple[int, str]]:
+    """Return the position and the name of each variable. Between single quotes and after a backslash, a $ means none."""
+    quote = ""
+    for match in re.finditer(r"""\\.|["']|\$\{?(\w+)""", text):
+        if match[1] and quote != "'":
+            yield match.start(), match[1]
+        elif match[0] in ('"', "'") and quote in ("", match[0]):
+            quote = "" if quote else match[0]
 
 
 def words(text: str) -> list[str]:

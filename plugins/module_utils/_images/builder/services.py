@@ -36,6 +36,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
     copied,
     failure,
     ignore,
+    lacking,
     missing,
     parsing,
     sbom,
@@ -255,15 +256,17 @@ def _recipes(request: Request, absent: Sequence[ImageSpec]) -> list[buildah.Reci
 def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
     service, values = wanted.service, secrets.read(wanted.service.secrets)
     text = (wanted.source.path / wanted.containerfile).read_text(errors="surrogateescape")
-    given = containerfile.Given(service.stage, {**request.bases, **wanted.arguments}, partial(source.digest_of, wanted.source), tuple(values))
-    file = parsing.parse(text, wanted.containerfile, given.arguments)
-    if problems := list(missing.problems(file.needed(service.stage), wanted.source, wanted.containerfile)):
-        raise InvalidInput("\n".join(problems))
+    arguments = {**request.bases, **wanted.arguments}
+    file = parsing.parse(text, wanted.containerfile, arguments)
+    needed = file.needed(service.stage)
+    pinned = buildah.needs_pinned(lacking.least(needed, file.head))
+    idle = missing.check(needed, wanted.source, wanted.containerfile, arguments)
+    given = containerfile.Given(service.stage, arguments, partial(source.digest_of, wanted.source), tuple(values), idle, partial(buildah.version, pinned))
     translated = containerfile.translate(text, wanted.containerfile, given)
-    for note in (*translated.notes, *_without_effect(wanted, file)):
+    for note in (*idle.values(), *translated.notes, *_without_effect(wanted, file)):
         request.progress(f"image {service.name}: {note}")
     return buildah.Recipe(
-        service.name, wanted.source, wanted.containerfile, service.stage, request.bases, wanted.arguments, {}, request.cache, translated, values
+        service.name, wanted.source, wanted.containerfile, service.stage, request.bases, wanted.arguments, {}, request.cache, translated, values, pinned
     )
 
 
@@ -281,8 +284,11 @@ def _without_effect(wanted: ImageSpec, file: parsing.File) -> Iterator[str]:
 def _build(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Image:
     # Look again: another service may have taken the tag in the same repository.
     _, tag = _find(request.registry, wanted)
-    with failure.on_full_disk(recipe.name, request.cache, request.environment), workspace(request.cache, request.environment) as folder:
-        return _build_and_push(request, wanted, recipe, tag, folder)
+    with failure.on_full_disk(recipe.name, request.cache, request.environment):
+        if recipe.pinned:
+            fetch.ensure("buildah", request.cache, Ticker(request.progress))
+        with workspace(request.cache, request.environment, recipe.program) as folder:
+            return _build_and_push(request, wanted, recipe, tag, folder)
 
 
 def _find(registry: Registry, wanted: ImageSpec) -> tuple[Manifest | None, str]:

@@ -18,8 +18,11 @@ _DEADLINE = 120.0
 
 
 @contextmanager
-def workspace(cache: Path, environment: Callable[[], Mapping[str, str]]) -> Iterator[Path]:
-    """Create an empty folder, and remove it afterwards. buildah runs with ``environment``, which selects the storage whose containers are removed."""
+def workspace(cache: Path, environment: Callable[[], Mapping[str, str]], program: str = "") -> Iterator[Path]:
+    """Create an empty folder, and remove it afterwards. buildah runs with ``environment``, which selects the storage whose containers are removed.
+
+    ``program``: a newer buildah than the machine's, which does not see its containers.
+    """
     home = cache / "builds"
     home.mkdir(mode=0o700, parents=True, exist_ok=True)
     with (home / "lock").open("a") as lock:
@@ -28,7 +31,7 @@ def workspace(cache: Path, environment: Callable[[], Mapping[str, str]]) -> Iter
         except BlockingIOError:
             pass  # another build is running, and these folders may belong to it
         else:
-            _clear(home, environment())
+            _clear(home, environment(), program)
         fcntl.flock(lock, fcntl.LOCK_SH)
         folder = Path(tempfile.mkdtemp(prefix=_PREFIX, dir=home))
         try:
@@ -37,8 +40,8 @@ def workspace(cache: Path, environment: Callable[[], Mapping[str, str]]) -> Iter
             shutil.rmtree(folder, ignore_errors=True)
 
 
-def _clear(home: Path, environment: Mapping[str, str]) -> None:
+def _clear(home: Path, environment: Mapping[str, str], program: str) -> None:
     for left in home.glob(f"{_PREFIX}*"):
         shutil.rmtree(left, ignore_errors=True)
     # The storage is Slipway's own, so every working container in it belongs to a build.
-    command.run([command.find("buildah", "buildah"), "rm", "--all"], deadline=_DEADLINE, env=environment)
+    command.run([program or command.find("buildah", "buildah"), "rm", "--all"], deadline=_DEADLINE, env=environment)

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import foundation, translate
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import Given, foundation, translate
 from support.tree import CHECKOUT
 
 PLAIN = """\
@@ -158,3 +158,32 @@ def test_a_relative_target_lies_below_the_working_directory() -> None:
         text += f"RUN --mount=type={choose(['bind', 'cache', 'tmpfs', 'secret,id=pip'])},{choose(['target', 'dst', 'destination'])}={target} true\n"
         found = re.findall(r'(?:target|dst|destination)=([^\s,"]+)', translate(text, "D").placed(lambda _, known=wanted: known).text)  # type: ignore[misc]
         assert [posixpath.normpath(each) for each in found] == [posixpath.normpath(posixpath.join(wanted, target))], text
+
+
+@pytest.mark.parametrize(
+    ("step", "name", "first"),
+    [
+        ("COPY --parents a/b /", "COPY --parents", 40),
+        ("ADD --chown=1 \\\n  --exclude=*.md . /", "--exclude", 38),
+        ("COPY --chmod=u+x a /", "--chmod with letters", 0),
+        ("ADD --checksum=sha256:0 https://example.org/a /", "ADD --checksum", 33),
+        ("ADD https://example.org/a.git#v1 /", "ADD of a git repository", 38),
+        ("ADD --keep-git-dir=true a /", "ADD --keep-git-dir", 0),
+        ("ADD --unpack=false a.tar /", "ADD --unpack", 0),
+        ("run --network=none true", "RUN --network=none", 30),
+        ("RUN --security=insecure true", "RUN --security=insecure", 0),
+        ("RUN --device=gpu true", "RUN --device", 0),
+        ("RUN --mount=type=ssh,required true", "no SSH agent", 0),
+        ("RUN --mount=type=secret,id=a,required=true true", "no secret a", 0),
+        ("ENV A=${B-c}", "${NAME-word}", 0),
+        ("ARG A=${B:?c}", "${NAME:?word}", 30),
+        ('WORKDIR "/${B%.*}"', "patterns in variables", 37),
+        ("CPOY a /", "CPOY is no instruction; did you mean COPY?", 0),
+    ],
+)
+def test_syntax_that_buildah_lacks_is_refused_by_name(step: str, name: str, first: int) -> None:
+    text = f"FROM base\nRUN echo ${{A#v}} --network=none\nENV B='${{A-b}}'\n{step}\n"
+    with pytest.raises(InvalidInput, match=f"^D:4: [^\n]*{re.escape(name)}[^\n]*$"):
+        translate(text, "D", Given(version=lambda: (1, first - 1 if first else 99)))
+    if first:
+        assert translate(text, "D", Given(version=lambda: (1, first))).text == text

@@ -27,6 +27,7 @@ FILES = {
     ),
     "apps/api/Dockerfile": "FROM scratch\nCOPY . /\n",
     "apps/api/Dockerfile.dockerignore": "*\n!apps/api\n!packages/db\n",
+    "apps/api/Other": "ARG BASE\nFROM $BASE\n",
     ".dockerignore": "**/*.md\n",
 }
 CONCERNS = {
@@ -109,6 +110,8 @@ def test_a_migration_names_files_from_the_folder_of_its_service(fake: FakeRegist
     ("options", "message"),
     [
         ({"context": "../../.."}, r"web: the context \.\./\.\./\.\. is .*, which is outside of the project; write \.\./\.\. at most"),
+        ({"containerfile": "../api/Other"}, "web: apps/api/Other:2: the argument BASE has no value"),
+        ({"stage": "last"}, "Dockerfile has no stage last"),
         ({"context": "../api"}, "is not above"),
         ({"context": ".."}, "Dockerfile is outside of the context"),
         ({"commit_argument": "APP"}, "APP is for the commit, but has a value already"),

@@ -6,13 +6,17 @@ from __future__ import annotations
 
 import json
 import re
+import shutil
 import subprocess
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
+from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Credential, config_json
 from support.building import Builder, builder, write
 from support.registry import FakeRegistry, Fault, serve
@@ -34,6 +38,27 @@ ROWS = {
         "WORKDIR /app\nARG T=t\nRUN --mount=type=bind,source=a.txt,target=$T \\\n  <<EOF\ncat /app/t > /3\nEOF\n",
         {"/1": "A", "/2": "B", "/3": "A"},
     ),
+    "other mounts and flags": (
+        "RUN --network=host --security=sandbox --mount=type=tmpfs,target=/t,size=1m --mount=type=ssh --mount=target=/m,rw echo 1 > /m/a.txt\n"
+        "RUN --network=default --mount=target=/m cp /m/a.txt /1\nCOPY --link --chmod=600 --chown=node a.txt /2\n",
+        {"/1": "A", "/2": "A"},
+    ),
+    "patterns": ('COPY .npmrc* /\nCOPY a.txt yarn.lock* /1/\nADD ["s?b/*.txt", "/2 2/"]\nCOPY ../a.txt /3\n', {"/1/a.txt": "A", "/2 2/b.txt": "B", "/3": "A"}),
+    "stages": (
+        "FROM --platform=$BUILDPLATFORM base AS On-Linux\nARG A=1 B=2\nFROM on-$TARGETOS AS Two\nARG TARGETOS\nRUN echo $A$TARGETOS > /1\n"
+        "FROM scratch AS unused\nRUN --device=a true\nFROM base\nCOPY --from=two /1 /1\n",
+        {"/1": "1linux\n"},
+    ),
+    "variables": (
+        """ARG V=v\nENV A="it's" B='$V' C=\\$V D="${N:-$V}${V:+ x}"\nENV E a b\nRUN echo $A $B $C \\\n\n# a comment\n  $D $E > /1\n""",
+        {"/1": "it's $V $V v x a b\n"},
+    ),
+    "settings": (
+        "HEALTHCHECK --interval=5s --start-interval=1s CMD true\nLABEL a=b\nMAINTAINER m\nEXPOSE 80/udp\nSTOPSIGNAL SIGINT\nONBUILD RUN true\n"
+        'CMD a\nENTRYPOINT ["b"]\nSHELL ["/bin/sh", "-ec"]\nCOPY a.txt /v/\nVOLUME /v\nRUN echo $- > /v/1',
+        {"/v/1": "e\n"},
+    ),
+    "equal layers": ("COPY a.txt /1\nCOPY a.txt /1\nCOPY a.txt /2\n", {"/1": "A", "/2": "A"}),
     "locked caches": (f"RUN {LOCKED} echo 1 > /1\nRUN {LOCKED} --mount=type=cache,target=/e,sharing=private echo 2 > /2\n", {"/1": "1\n", "/2": "2\n"}),
 }
 
@@ -43,6 +68,24 @@ def test_a_row_of_the_reference(real: Builder, tmp_path: Path, row: str) -> None
     text, wanted = ROWS[row]
     found = real.build(write(tmp_path, {**FILES, "Dockerfile": f"FROM base\n{text}"}))
     assert {name: found.files.get(name) for name in wanted} == wanted
+
+
+@pytest.mark.skipif(not fetch.available("buildah"), reason="no buildah is pinned for this architecture")
+def test_newer_syntax_gets_the_pinned_buildah(real: Builder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("SLIPWAY_BUILD_SECRET_T", "T")
+    cached = fetch.ensure("buildah", build_cache.cache_dir(), Ticker(real.said.append)).path
+    shutil.copytree(cached.parent, fetch.place("buildah", real.cache).parent, dirs_exist_ok=True)
+    steps = (
+        "FROM base\nCOPY --parents */b.txt /1/\nCOPY --exclude=sub . /2/\nARG V=v1.2\nENV N=${V#v}\n"
+        "RUN --network=none --mount=source=a.txt,target=a --mount=type=secret,id=t,env=T echo $N $T $(cat a) > /3\n"
+    )
+    found = real.build(write(tmp_path, {**FILES, "Dockerfile": steps}), secrets=["t"])
+    assert [found.files.get(name) for name in ("/1/sub/b.txt", "/2/a.txt", "/2/sub/b.txt", "/3")] == ["B", "A", None, "1.2 T A\n"]
+
+
+def test_a_file_of_windows_builds(real: Builder, tmp_path: Path) -> None:
+    text = "\ufeff# syntax=docker/dockerfile:1\r\n# escape=`\r\nfrom base\r\nrun --mount=source=a.txt,target=a `\r\n  cp /home/base/a /1\r\n"
+    assert real.build(write(tmp_path, {**FILES, "Dockerfile": text})).files["/1"] == "A"
 
 
 def test_the_cache_hides_no_change_of_a_mounted_file_or_an_argument(real: Builder, tmp_path: Path) -> None:
