@@ -69,14 +69,17 @@ options:
         version_added: 0.1.0
       context:
         description:
-          - Build context, as a path from the source folder upwards, such as V(../..). It must be in O(project_dir) or in the service's git repository.
+          - Build context, as a path from the source folder upwards, such as V(../..). It must be in O(project_dir) or
+            in the service's git repository.
           - Only the files that the Containerfile copies or mounts then decide the tag, and whether the image is built.
         type: str
         version_added: 0.1.0
       secrets:
         description:
-          - Names of secrets for C(RUN --mount=type=secret,id=<name>). They are needed only if the image has to be built.
-          - The value of V(npmrc) is in the environment variable C(SLIPWAY_BUILD_SECRET_NPMRC), or in the file that C(SLIPWAY_BUILD_SECRET_NPMRC_FILE) names.
+          - Names of secrets for C(RUN --mount=type=secret,id=<name>). They are needed only if the image has to be
+            built.
+          - The value of V(npmrc) is in the environment variable C(SLIPWAY_BUILD_SECRET_NPMRC), or in the file that
+            C(SLIPWAY_BUILD_SECRET_NPMRC_FILE) names.
         type: list
         elements: str
         default: []

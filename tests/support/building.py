@@ -35,9 +35,15 @@ _PROGRAMS = ("sh", "cat", "cp")
 def _layer() -> bytes:
     """Return a file system with a shell and the user ``node``."""
     programs = {f"bin/{name}": str(shutil.which(name)) for name in _PROGRAMS}
-    libraries = re.findall(r"(/\S+) \(0x", subprocess.run(["ldd", *programs.values()], capture_output=True, text=True, check=True).stdout)
+    libraries = re.findall(
+        r"(/\S+) \(0x",
+        subprocess.run(["ldd", *programs.values()], capture_output=True, text=True, check=True).stdout,
+    )
     contents = {name: Path(path).read_bytes() for name, path in (programs | {path[1:]: path for path in libraries}).items()}
-    contents |= {"etc/passwd": b"root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/:/bin/sh\n", "etc/group": b"root:x:0:\nnode:x:1000:\n"}
+    contents |= {
+        "etc/passwd": b"root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/:/bin/sh\n",
+        "etc/group": b"root:x:0:\nnode:x:1000:\n",
+    }
     data = io.BytesIO()
     with tarfile.open(fileobj=data, mode="w") as tar:
         for name, content in contents.items():
@@ -76,17 +82,44 @@ class Builder:
     def publish(self, repository: str, tag: str = "latest", layer: bytes = b"") -> None:
         layer = layer or _layer()
         settings = {"Env": ["PATH=/bin", "HOME=/root"], "WorkingDir": "/home/base"}
-        config = {"architecture": parsing.PLATFORM["TARGETARCH"], "os": "linux", "config": settings, "history": [{"created": "2020-01-01T00:00:00Z"}]}
+        config = {
+            "architecture": parsing.PLATFORM["TARGETARCH"],
+            "os": "linux",
+            "config": settings,
+            "history": [{"created": "2020-01-01T00:00:00Z"}],
+        }
         config["rootfs"] = {"type": "layers", "diff_ids": [images.digest_of(layer)]}
         described = images.blob(self.fake, repository, json.dumps(config).encode(), images.CONFIG)
         layers = [images.blob(self.fake, repository, gzip.compress(layer, 1, mtime=0))]
-        self.fake.add_manifest(repository, {"schemaVersion": 2, "mediaType": images.MANIFEST, "config": described, "layers": layers}, tag)
+        self.fake.add_manifest(
+            repository,
+            {"schemaVersion": 2, "mediaType": images.MANIFEST, "config": described, "layers": layers},
+            tag,
+        )
 
     def build(self, folder: Path, arguments: Mapping[str, str] | None = None, **more: Any) -> Built:
-        service = services.Service("shop", folder, more.pop("containerfile", "Dockerfile"), more.pop("stage", ""), "shop", arguments or {}, "", **more)
+        service = services.Service(
+            "shop",
+            folder,
+            more.pop("containerfile", "Dockerfile"),
+            more.pop("stage", ""),
+            "shop",
+            arguments or {},
+            "",
+            **more,
+        )
         registry = Registry(self.fake.host, Pool(lambda: trust(None)), scheme="http", sleep=lambda _: None)
         access = buildah.Access(self.fake.host, None, self.auth_file)
-        request = services.Request([service], {}, registry, access, lambda: self.environment, self.cache, False, self.said.append)
+        request = services.Request(
+            [service],
+            {},
+            registry,
+            access,
+            lambda: self.environment,
+            self.cache,
+            False,
+            self.said.append,
+        )
         image = services.ensure(request).images["shop"]
         manifest = json.loads(self.fake.manifests["shop", image.digest][1])
         files = {}
@@ -104,12 +137,23 @@ def builder(folder: Path, data: Path | None = None) -> Iterator[Builder]:
     with serve() as fake, pytest.MonkeyPatch.context() as patch:
         patch.setattr(sbom, "scan", lambda *_: b"{}")
         patch.setattr(fetch, "program", lambda *_: Path())
-        write(folder, {"registries.conf": f'[[registry]]\nprefix = "docker.io"\nlocation = "{fake.host}"\ninsecure = true\n', "tmp/.keep": ""})
+        write(
+            folder,
+            {"registries.conf": f'[[registry]]\nprefix = "docker.io"\nlocation = "{fake.host}"\ninsecure = true\n', "tmp/.keep": ""},
+        )
         own = {"XDG_DATA_HOME": str(data or folder), "CONTAINERS_REGISTRIES_CONF": str(folder / "registries.conf")}
-        found = Builder(fake, folder / "cache", podman.environment(folder / "cache", own) | {"TMPDIR": str(folder / "tmp")})
+        found = Builder(
+            fake,
+            folder / "cache",
+            podman.environment(folder / "cache", own) | {"TMPDIR": str(folder / "tmp")},
+        )
         found.publish("library/base")
         try:
             yield found
         finally:
-            subprocess.run(["umount", "--recursive", podman.data_dir(own) / "storage/overlay"], capture_output=True, check=False)
+            subprocess.run(
+                ["umount", "--recursive", podman.data_dir(own) / "storage/overlay"],
+                capture_output=True,
+                check=False,
+            )
             shutil.rmtree(podman.run_dir(podman.data_dir(own)), ignore_errors=True)

@@ -42,9 +42,11 @@ def unpack(package: pins.Conda, work: Path) -> Path:
 
 
 def add_libraries(package: pins.Conda, programs: Path, folder: Path, final: Path) -> None:
-    """Put a package's libraries into ``folder/lib``. Let its unpacked ``programs`` look for them in ``final``, the later name of that folder.
+    """Put a package's libraries into ``folder/lib``.
 
-    The programs have a placeholder for this path, which conda replaces in the same way. $ORIGIN fails: buildah starts copies of itself from memory.
+    Let its unpacked ``programs`` look for them in ``final``, the later name of that folder.
+    The programs have a placeholder for this path, which conda replaces in the same way. $ORIGIN fails: buildah starts
+    copies of itself from memory.
     """
     path = os.fsencode(final.absolute() / "lib")
     (folder / "lib").mkdir()
@@ -56,7 +58,8 @@ def add_libraries(package: pins.Conda, programs: Path, folder: Path, final: Path
         if each.get("file_mode") == "binary" and "prefix_placeholder" in each:
             file, old = programs.parent / each["_path"], each["prefix_placeholder"].encode()
             if len(path) > len(old) or b":" in path:
-                raise InvalidInput(f"{package.file} can't be installed in {final}; set XDG_CACHE_HOME to a shorter path without a colon")
+                repair = "set XDG_CACHE_HOME to a shorter path without a colon"
+                raise InvalidInput(f"{package.file} can't be installed in {final}; {repair}")
             file.write_bytes(file.read_bytes().replace(old, path.ljust(len(old), b"\0")))
 
 

@@ -19,8 +19,9 @@ GO_SUMS = {"amd64": "h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM=", "arm64": 
 
 @dataclass(frozen=True)
 class Conda:
-    """A file in conda-forge's folder linux-64, and the programs to take from it. ``wheel``: a package of PyPI with the program, for other architectures.
+    """A file in conda-forge's folder linux-64, and the programs to take from it.
 
+    ``wheel``: a package of PyPI with the program, for other architectures.
     ``libraries``: packages with shared libraries that the machine lacks.
     """
 

@@ -69,7 +69,8 @@ class Checkout:
         """Short names first: requirements.lock before requirements-test.lock."""
         with suppress(OSError, SlipwayError):
             names = [name for name in source.tracked(self.folder) if "node_modules/" not in name]
-            shared = [up + each.name for up in ("../" * (n + 1) for n in range(self.above)) for each in sorted((self.folder / up).iterdir())]
+            ups = ["../" * (number + 1) for number in range(self.above)]
+            shared = [up + each.name for up in ups for each in sorted((self.folder / up).iterdir())]
             return [*sorted(names, key=lambda name: (len(name), name)), *shared]
         return []
 

@@ -181,7 +181,13 @@ def _request(data: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def _build(data: Mapping[str, Any], folder: Path) -> Build:
     extras = data.get("context", ""), tuple(data.get("secrets", ())), data.get("commitArg", "")
-    return Build(data.get("containerfile") or containerfile(folder), data.get("target"), data.get("args"), data.get("tests"), *extras)
+    return Build(
+        data.get("containerfile") or containerfile(folder),
+        data.get("target"),
+        data.get("args"),
+        data.get("tests"),
+        *extras,
+    )
 
 
 def _migration(data: Mapping[str, Any]) -> Migration:

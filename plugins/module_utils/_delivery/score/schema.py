@@ -181,11 +181,17 @@ SLIPWAY = mapping(
     {
         "build": mapping(
             {
-                "containerfile": text("a path from the folder of score.yaml to a file of the build context", minLength=1),
+                "containerfile": text(
+                    "a path from the folder of score.yaml to a file of the build context",
+                    minLength=1,
+                ),
                 "target": text("the name of a build stage", minLength=1),
                 "tests": text("the name of the tests that run in every build, which a failing one stops", minLength=1),
                 "args": named(text('a text (numbers in quotes: "3")'), r"^[A-Za-z_][A-Za-z0-9_]*$", "the name of a build argument"),
-                "commitArg": text("the name of the build argument that gets the commit, for example GIT_SHA", pattern=r"^[A-Za-z_][A-Za-z0-9_]*$"),
+                "commitArg": text(
+                    "the name of the build argument that gets the commit, for example GIT_SHA",
+                    pattern=r"^[A-Za-z_][A-Za-z0-9_]*$",
+                ),
                 "context": text("a folder above that of score.yaml, for example ../..", pattern=r"^\.\.?(/\.\.?)*/?$"),
                 "secrets": {
                     "type": "array",

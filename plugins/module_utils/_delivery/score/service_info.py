@@ -255,7 +255,13 @@ def _build(context: Context) -> dict[str, Any]:
 
 
 def _describe_build(build: Build) -> dict[str, Any]:
-    return {"containerfile": build.containerfile, "target": build.target, "args": dict(build.args or {}), "tests": build.tests, **build.extras}
+    return {
+        "containerfile": build.containerfile,
+        "target": build.target,
+        "args": dict(build.args or {}),
+        "tests": build.tests,
+        **build.extras,
+    }
 
 
 def _describe(context: Context) -> dict[str, Any]:

@@ -107,7 +107,7 @@ class Resource:
 
 @dataclass(frozen=True)
 class Build:
-    """``containerfile`` and ``context`` are relative to the folder of score.yaml, which is the default context; ``target`` is a stage.
+    """``containerfile`` and ``context`` are relative to the folder of score.yaml; ``target`` is a stage.
 
     ``tests`` names the tests that run in every build, if any. A signature of the build then confirms that they passed.
     """

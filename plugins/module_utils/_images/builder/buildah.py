@@ -61,7 +61,8 @@ class Recipe:
     """The inputs of a build. ``stage`` is the stage to build, or empty for the last; ``bases`` become build arguments.
 
     ``base_layers`` are the compressed layers of the bases by their ``diff_id``. ``cache`` keeps layers for the next build.
-    ``translated``: the Containerfile for buildah. ``secrets``: values by name. ``pinned``: whether the pinned buildah builds it.
+    ``translated``: the Containerfile for buildah. ``secrets``: values by name. ``pinned``: whether the pinned buildah
+    builds it.
     """
 
     name: str
@@ -88,12 +89,16 @@ class Recipe:
 
 def version(pinned: bool = False) -> lacking.Version:
     """Return the first two numbers of the version of the machine's buildah, or of the pinned one."""
-    said = fetch.version("buildah") if pinned else command.run([command.find("buildah", "buildah"), "--version"], deadline=_DEADLINE).stdout
+    ask = [command.find("buildah", "buildah"), "--version"]
+    said = fetch.version("buildah") if pinned else command.run(ask, deadline=_DEADLINE).stdout
     return tuple(map(int, re.findall(r"\d+", said)[:2]))
 
 
 def needs_pinned(least: lacking.Version) -> bool:
-    """Tell whether the pinned buildah builds a file that needs this version. It builds no other, because it gives other digests."""
+    """Tell whether the pinned buildah builds a file that needs this version.
+
+    It builds no other, because it gives other digests.
+    """
     return least > lacking.OLDEST and least > version() and fetch.available("buildah")
 
 
@@ -117,7 +122,12 @@ def build(recipe: Recipe, folder: Path, access: Access, environment: Mapping[str
 
 
 def _buildah_build(
-    recipe: Recipe, folder: Path, context: Path, access: Access, environment: Mapping[str, str], on_step: Callable[[str], None]
+    recipe: Recipe,
+    folder: Path,
+    context: Path,
+    access: Access,
+    environment: Mapping[str, str],
+    on_step: Callable[[str], None],
 ) -> tuple[str, Translated]:
     """Return the ID of the image, and the file from which it was built."""
     identity, file, given = folder / "image-id", folder / "Containerfile", folder / "auth.json"
@@ -130,15 +140,37 @@ def _buildah_build(
     def built(text: str, stage: str, *options: str) -> str:
         file.write_text(text, errors="surrogateescape")
         # buildah prints its steps to standard output, and their commands print to both.
-        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, *([f"--target={stage}"] if stage else []), *options, str(context)]
+        merged = [
+            "/bin/sh",
+            "-c",
+            'exec "$0" "$@" 1>&2',
+            *argv,
+            *([f"--target={stage}"] if stage else []),
+            *options,
+            str(context),
+        ]
         command.run(merged, deadline=_DEADLINE, env=environment, on_line=shown.take)
         return identity.read_text().strip()
 
     try:
-        translated = translated.placed(lambda text: _inspected(built(text, ""), "{{.OCIv1.Config.WorkingDir}}", environment))
+        translated = translated.placed(
+            lambda text: _inspected(
+                built(text, ""),
+                "{{.OCIv1.Config.WorkingDir}}",
+                environment,
+            )
+        )
         text, arguments = translated.text, recipe.all_arguments
         foundation = containerfile.foundation(text, recipe.stage, arguments)
-        if foundation and (kept := _kept_image(foundation, translated.format, arguments, partial(built, text), environment)):
+        if foundation and (
+            kept := _kept_image(
+                foundation,
+                translated.format,
+                arguments,
+                partial(built, text),
+                environment,
+            )
+        ):
             text = foundation.replaced_by(kept)
         return built(text, recipe.stage), translated
     except CommandFailed as error:
@@ -147,27 +179,52 @@ def _buildah_build(
         given.unlink(missing_ok=True)
 
 
-def _failed(recipe: Recipe, shown: _Output, error: CommandFailed, environment: Mapping[str, str], registry: Sequence[str]) -> CommandFailed:
-    """Return the error with step, line and cause, then the last lines, then the repair. ``registry``: buildah's options for it."""
+def _failed(
+    recipe: Recipe,
+    shown: _Output,
+    error: CommandFailed,
+    environment: Mapping[str, str],
+    registry: Sequence[str],
+) -> CommandFailed:
+    """Return the error with step, line and cause, then the last lines, then the repair.
+
+    ``registry``: buildah's options for it.
+    """
 
     def pull(image: str) -> list[str]:
         argv = [command.find("buildah", "buildah"), "pull", *registry, "--", image]
         return command.run(argv, deadline=_DEADLINE, env=environment, check=False).stderr.split("\n")
 
     step = shown.step.partition(": ")[2]
-    told = failure.explain(failure.Failed(step, list(shown.of_step), recipe.source, recipe.containerfile, recipe.cache, environment, pull))
+    told = failure.explain(
+        failure.Failed(
+            step,
+            list(shown.of_step),
+            recipe.source,
+            recipe.containerfile,
+            recipe.cache,
+            environment,
+            pull,
+        )
+    )
     cause, repair = (f": {shown.cleaned(told[0])}", [f"  next:  {shown.cleaned(told[1])}"]) if told else ("", [])
     line, last = recipe.translated.line_of(*shown.numbers), list(shown.lines)
     place = f" ({recipe.containerfile}, line {line})" if line else ""
     first = f"building {recipe.name} failed at {shown.step[:120] or 'its start'}{place}{cause}"
-    return CommandFailed("\n".join([first, *last, *repair]), step=shown.step, last_lines=last, status=error.facts.get("status"))
+    return CommandFailed(
+        "\n".join([first, *last, *repair]),
+        step=shown.step,
+        last_lines=last,
+        status=error.facts.get("status"),
+    )
 
 
 def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str]:
     argv = [recipe.program, "build", "--isolation=chroot", f"--format={translated.format}"]
     argv += ["--layers", "--force-rm", "--identity-label=false"]
     argv += [f"--timestamp={recipe.source.epoch}", *_secret_options(recipe, folder)]
-    argv += [f"--build-context={name}={folder / name}" for name in (*([containerfile.FILES] if translated.files else []), *translated.writable)]
+    contexts = [*([containerfile.FILES] if translated.files else []), *translated.writable]
+    argv += [f"--build-context={name}={folder / name}" for name in contexts]
     # The copied context contains no ignored files.
     argv.append("--ignorefile=/dev/null")
     bundle = machine.bundle()
@@ -193,10 +250,11 @@ def _refuse_secrets(raw: Layout, recipe: Recipe) -> None:
     """Raise ``InvalidInput`` if a step has put a secret into the image, as ``npm config set`` does."""
     manifest = raw.manifest()
     blobs = [Descriptor.from_json(each).digest for each in (manifest["config"], *manifest["layers"])]
-    found = {name for blob in blobs if str(blob) not in recipe.base_layers for name in secrets.found_in(raw.blob(blob), recipe.secrets)}
+    files = [raw.blob(blob) for blob in blobs if str(blob) not in recipe.base_layers]
+    found = ", ".join(sorted({name for file in files for name in secrets.found_in(file, recipe.secrets)}))
     if found:
         raise InvalidInput(
-            f"the image of {recipe.name} contains the value of the build secret {', '.join(sorted(found))}, so it was not pushed\n"
+            f"the image of {recipe.name} contains the value of the build secret {found}, so it was not pushed\n"
             f"  next:  in {recipe.containerfile}, mount the secret where it is read, or remove its copy in the same RUN; "
             "keep its file out of the context"
         )
@@ -267,7 +325,10 @@ def _kept(access: Access, path: Path) -> Path | None:
 
 
 def _with_logins(own: Path | None, path: Path) -> Path | None:
-    """Add the machine's logins to the credentials of our registry, in the file ``path``. A given file hides that of ``podman login`` from buildah."""
+    """Add the machine's logins to the credentials of our registry, in the file ``path``.
+
+    A given file hides that of ``podman login`` from buildah.
+    """
     logins: dict[str, Credential] = {}
     for file in default_files(os.environ, Path.home()) if own else ():
         with suppress(InvalidInput):  # a build that needs no login must not fail for it
@@ -275,7 +336,8 @@ def _with_logins(own: Path | None, path: Path) -> Path | None:
     if own is None or not logins:
         return own
     known = Keychain.from_file(own)
-    more = {name: each for name, each in logins.items() if each.password and name.partition("/")[0] not in {*known.entries, *known.helpers}}
+    ours = {*known.entries, *known.helpers}
+    more = {name: each for name, each in logins.items() if each.password and name.partition("/")[0] not in ours}
     settings = read_json(read_file(own, CREDENTIALS).strip() or b"{}", str(own)) or {}
     settings["auths"] = {**json.loads(config_json(more))["auths"], **(settings.get("auths") or {})}
     path.touch(mode=0o600)
@@ -284,8 +346,9 @@ def _with_logins(own: Path | None, path: Path) -> Path | None:
 
 
 class _Output:
-    """Collects the output of a build: the current step with its numbers, and the last lines. ``cleaned`` prepares a text for people.
+    """Collects the output of a build: the current step with its numbers, and the last lines.
 
+    ``cleaned`` prepares a text for people.
     ``of_step`` has the lines of the current step as buildah wrote them, so it may contain secrets.
     """
 
@@ -307,7 +370,13 @@ class _Output:
         self.lines.append(whole if len(whole) <= _SHOWN_WIDTH else f"{whole[:half]} ... {whole[-half:]}")
 
 
-def _repack(raw: Layout, layout: Layout, recipe: Recipe, annotated: Mapping[str, str], translated: Translated) -> Layout:
+def _repack(
+    raw: Layout,
+    layout: Layout,
+    recipe: Recipe,
+    annotated: Mapping[str, str],
+    translated: Translated,
+) -> Layout:
     manifest = raw.manifest()
     config = raw.read_json(Descriptor.from_json(manifest["config"]).digest)
     layers: list[Descriptor] = []

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Translate a Containerfile for buildah 1.28, the version of Debian 12, which lacks some of what Docker's builder knows.
 
-Heredocs become commands and files, and ``COPY --link`` loses its flag, which only changes how layers are cached. A step gets a mark for the inputs that
+Heredocs become commands and files, and ``COPY --link`` loses its flag, which only changes how layers are cached. A step
+gets a mark for the inputs that
 buildah's cache overlooks. The image's history shows flags as they were written, and no marks.
 Source: https://docs.docker.com/reference/dockerfile/ ("Here-Documents", "COPY --link", "SHELL").
 """
@@ -53,7 +54,8 @@ class Given:
 class Translated:
     """``instructions``: the text of each, with its line in the file. ``files``: contents by path, for the build context ``FILES``.
 
-    ``shell``: whether SHELL is used, which only builds in Docker's format respect. ``written``: pieces of the text, each with its original.
+    ``shell``: whether SHELL is used, which only builds in Docker's format respect. ``written``: pieces of the text,
+    each with its original.
     ``notes`` name what has no effect. ``writable``: build contexts that are copies of the main one.
     """
 
@@ -79,13 +81,17 @@ class Translated:
         return text
 
     def placed(self, workdir_after: Callable[[str], str]) -> Translated:
-        """Fill in the working directories that come from a base. ``workdir_after`` returns the one at the end of a shorter file."""
+        """Fill in the working directories that come from a base.
+
+        ``workdir_after`` returns the one at the end of a shorter file.
+        """
         done: list[tuple[int, str]] = []
         written = list(self.written)
         for line, text in self.instructions:
             if mounts.WORKDIR in text:
                 workdir = workdir_after("".join(part for _, part in done)).rstrip("/")
-                written += [(piece.replace(mounts.WORKDIR, workdir), original) for piece, original in self.written if piece in text]
+                own = [pair for pair in self.written if pair[0] in text]
+                written += [(piece.replace(mounts.WORKDIR, workdir), original) for piece, original in own]
                 done.append((line, text.replace(mounts.WORKDIR, workdir)))
             else:
                 done.append((line, text))
@@ -134,7 +140,8 @@ def translate(text: str, name: str, given: Given | None = None) -> Translated:
     file = parsing.parse(text, name, given.arguments)
     needed = file.needed(given.target)
     if given.target and not needed:
-        raise InvalidInput(printable(f"{name} has no stage {given.target}; correct the target, or write FROM ... AS {given.target}"))
+        repair = f"correct the target, or write FROM ... AS {given.target}"
+        raise InvalidInput(printable(f"{name} has no stage {given.target}; {repair}"))
     if problems := list(lacking.problems(needed, file.head if needed else [], given.version)):
         raise InvalidInput("\n".join(f"{name}:{line}: {text}" for line, text in problems))
     notes = tuple(_secrets(needed, name, given.secrets))
@@ -146,10 +153,14 @@ def translate(text: str, name: str, given: Given | None = None) -> Translated:
 
 
 def _secrets(needed: Sequence[Stage], name: str, secrets: Sequence[str]) -> Iterator[str]:
-    """Compare the secrets that steps mount with those of the build. Raise ``InvalidInput`` for a required one that it lacks."""
+    """Compare the secrets that steps mount with those of the build.
+
+    Raise ``InvalidInput`` for a required one that it lacks.
+    """
     used = set()
     found = [(each, mount) for stage in needed for each in stage.instructions for mount in each.mounts]
-    yield from (f"{name}:{each.line}: the build has no SSH agent for this mount" for each, mount in found if mount.get("type") == "ssh")
+    for line in (each.line for each, mount in found if mount.get("type") == "ssh"):
+        yield f"{name}:{line}: the build has no SSH agent for this mount"
     for each, mount in (pair for pair in found if pair[1].get("type") == "secret"):
         used.add(secret := mounts.secret_id(mount, each))
         if secret not in (*secrets, PIP):
@@ -157,7 +168,8 @@ def _secrets(needed: Sequence[Stage], name: str, secrets: Sequence[str]) -> Iter
             if mounts.is_required(mount):
                 raise InvalidInput(said)
             yield said
-    yield from (f"{name} does not use the secret {each}; write RUN --mount=type=secret,id={each}" for each in secrets if each not in used)
+    for secret in sorted(set(secrets) - used):
+        yield f"{name} does not use the secret {secret}; write RUN --mount=type=secret,id={secret}"
 
 
 class _Translation:
@@ -195,18 +207,24 @@ class _Translation:
         return text
 
     def _mounted(self, each: Instruction, stage: Stage) -> dict[str, str]:
-        """Return what decides the content of a step's mounts. buildah 1.28 would take the step from its cache after a change."""
+        """Return what decides the content of a step's mounts.
+
+        buildah 1.28 would take the step from its cache after a change.
+        """
         origins = [found for name in each.origins if (found := self._file.stage(name, stage.number))]
         before = [other for origin in origins for other in self._file.needed(str(origin.number))]
         patterns = [*copied.patterns(each), *copied.of_stages(before)]
         steps = [(one.raw, one.heredocs, one.variables) for other in before for one in other.instructions]
-        secrets = [name for mount in each.mounts if mount.get("type") == "secret" and (name := mounts.secret_id(mount, each)) in self._given.secrets]
+        secrets = mounts.of_secrets(each, self._given.secrets)
         if not (patterns or steps or secrets):
             return {}
         return {"files": self._given.digest(patterns), "stages": ascii(steps), "secrets": " ".join(self._given.secrets)}
 
     def _marked(self, each: Instruction, text: str) -> str:
-        """Put a variable without a value before the first argument. buildah 1.28 would keep ``ENV A=$B`` from its cache after B has changed."""
+        """Put a variable without a value before the first argument.
+
+        buildah 1.28 would keep ``ENV A=$B`` from its cache after B has changed.
+        """
         own = each if text == each.raw else next(_instructions(text, self._name))
         used = {at: name for at, name in parsing.references(own.command) if name in each.arguments}
         if not used:
@@ -262,7 +280,10 @@ def _shell(each: Instruction, name: str) -> list[str]:
 
 
 def _run(each: Instruction, flags: str, shell: list[str], exports: str) -> str:
-    """Return a RUN with these flags, and the commands ``exports`` before its own. With heredocs, it passes the whole script as an argument."""
+    """Return a RUN with these flags, and the commands ``exports`` before its own.
+
+    With heredocs, it passes the whole script as an argument.
+    """
     if not each.heredocs:
         if exports and (program := parsing.as_list(each.command)):
             return f"RUN {flags}{json.dumps(['/bin/sh', '-c', exports + _EXEC, 'sh', *program])}\n"

@@ -18,7 +18,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
 
 
 def root(folder: Path, context: str, project: Path) -> Path:
-    """Return the context of a service's folder. Raise ``InvalidInput`` if it is not above the folder, or leaves both project and repository."""
+    """Return the context of a service's folder.
+
+    Raise ``InvalidInput`` if it is not above the folder, or leaves both project and repository.
+    """
     folder = folder.resolve()
     found = (folder / context).resolve()
     if not folder.is_relative_to(found):
@@ -26,7 +29,8 @@ def root(folder: Path, context: str, project: Path) -> Path:
     bounds = [each for each in (project.resolve(), source.repository(folder)) if each and folder.is_relative_to(each)]
     if found == found.parent or (bounds and not any(map(found.is_relative_to, bounds))):
         widest = min(bounds, default=folder)
-        raise InvalidInput(f"the context {context} is {found}, which is outside of the project; write {os.path.relpath(widest, folder)} at most")
+        repair = f"write {os.path.relpath(widest, folder)} at most"
+        raise InvalidInput(f"the context {context} is {found}, which is outside of the project; {repair}")
     return found
 
 
@@ -35,13 +39,25 @@ def identify(context: Path, containerfile: str, stage: str, arguments: Mapping[s
     file = parsing.parse((context / containerfile).read_text(errors="surrogateescape"), containerfile, arguments)
     ignore_file = ignore.find(context, containerfile)
     own = [containerfile, *([str(ignore_file.relative_to(context))] if ignore_file else [])]
-    wanted = ignore.selecting(_through_links([*map(copied.literal, own), *copied.of_stages(file.needed(stage))], source.links(context)))
+    wanted = ignore.selecting(
+        _through_links(
+            [*map(copied.literal, own), *copied.of_stages(file.needed(stage))],
+            source.links(context),
+        )
+    )
     rules = ignore.read(context, containerfile)
-    return source.identify_part(context, containerfile, lambda name: name not in own and (not ignore.ignored(wanted, name) or ignore.ignored(rules, name)))
+    return source.identify_part(
+        context,
+        containerfile,
+        lambda name: name not in own and (not ignore.ignored(wanted, name) or ignore.ignored(rules, name)),
+    )
 
 
 def _through_links(patterns: Sequence[str], links: Mapping[str, str]) -> list[str]:
-    """Add the links that the patterns name or lead through, and their targets. A link inside of a copied folder stays a link."""
+    """Add the links that the patterns name or lead through, and their targets.
+
+    A link inside of a copied folder stays a link.
+    """
     found, left = list(patterns), dict(links)
     for pattern in found:  # grows
         for link in list(_named(pattern, left)):

@@ -7,7 +7,6 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.parsing import Instruction, Stage
@@ -23,7 +22,8 @@ def of_stages(stages: Iterable[Stage]) -> list[str]:
 def patterns(each: Instruction) -> list[str]:
     """A source whose variables are unknown may be any file."""
     if each.word == "ONBUILD":  # it runs with the variables of another stage
-        return [pattern for inner in parsing.instructions(parsing.HEREDOC.sub("", each.joined), "") for pattern in patterns(replace(inner, variables={}))]
+        later = parsing.instructions(parsing.HEREDOC.sub("", each.joined), "")
+        return [pattern for inner in later for pattern in patterns(inner)]
     return [ALL if path in (None, ".") else literal(str(path)) if each.word == "RUN" else str(path) for path in sources(each)]
 
 
@@ -31,7 +31,8 @@ def sources(each: Instruction) -> Iterator[str | None]:
     """Return the paths that an instruction copies or mounts from the context; None for one whose variables are unknown."""
     written = []
     if each.word == "RUN":
-        written = [mount.get("source", ".") for mount in each.mounts if mount.get("type", "bind") == "bind" and "from" not in mount]
+        binds = [mount for mount in each.mounts if mount.get("type", "bind") == "bind"]
+        written = [mount.get("source", ".") for mount in binds if "from" not in mount]
     elif each.word in ("COPY", "ADD") and not each.origins:
         written = [word for word in each.operands[:-1] if not parsing.HEREDOC.fullmatch(word)]
     for word in written:

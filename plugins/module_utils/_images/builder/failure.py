@@ -29,14 +29,18 @@ _PULLS = (
         "{host} limits the rate of pulls, and has refused {image}",
         f"wait and run again, log in for a higher limit (podman login {{host}}), or {_MIRROR}",
     ),
-    (r"no image found in (?:manifest list|image index)", "{image} has no variant for this machine's architecture", "choose another tag or image"),
+    (
+        r"no image found in (?:manifest list|image index)",
+        "{image} has no variant for this machine's architecture",
+        "choose another tag or image",
+    ),
     (
         r"manifest unknown|name unknown|(?:status|code|registry):? 404|: not found",
         "the registry or its mirror has no image {image}",
         "correct the name or the tag, or add the image to the mirror in /etc/containers/registries.conf",
     ),
     (
-        r"unauthorized|denied|authentication required|invalid username|(?:status|code|registry):? 40[13]",
+        r"unauthorized|denied:|resource is denied|authentication required|invalid username|(?:status|code|registry):? 40[13]",
         "{host} refuses {image}: it is private, or does not exist",
         "correct the name, or log in: podman login {host}",
     ),
@@ -56,12 +60,18 @@ _PULLS = (
         f"check the network and run again, or {_MIRROR}",
     ),
 )
-"""Words of containers/image, with cause and repair. The first row that matches counts: an error may name several mirrors."""
+"""Words of containers/image, with cause and repair.
+
+The first row that matches counts: an error may name several mirrors.
+"""
 
 
 @dataclass(frozen=True)
 class Failed:
-    """``lines``: the output from the last step on. ``pull`` returns the output of pulling an image. ``folder``: the cache."""
+    """``lines``: the output from the last step on.
+
+    ``pull`` returns the output of pulling an image. ``folder``: the cache.
+    """
 
     step: str
     lines: Sequence[str]
@@ -78,14 +88,23 @@ def explain(failed: Failed) -> tuple[str, str] | None:
         return full_disk(failed.folder, failed.environment)
     error = next((line for line in reversed(failed.lines) if line.lower().startswith("error")), "")
     if failed.step.upper().startswith("FROM "):
-        return _of_pull([word for word in failed.step.split() if not word.startswith("--")][1], failed.lines)
+        written = next((word for word in failed.step.split()[1:] if not word.startswith("--")), "")
+        return _of_pull(written, failed.lines)
     if origin := _NO_ORIGIN.search(error):  # buildah keeps the reason to itself
         cause, repair = _of_pull(origin[1], failed.pull(origin[1])) or (f"{origin[1]} can't be pulled", "run again")
-        return (cause, repair) if re.search("[:/]", origin[1]) else (f"no earlier stage is named {origin[1]}, and {cause}", "correct the name")
+        return (
+            (cause, repair)
+            if re.search("[:/]", origin[1])
+            else (
+                f"no earlier stage is named {origin[1]}, and {cause}",
+                "correct the name",
+            )
+        )
     if file := _NO_FILE.search(error):
         if Path(file[1]).name == "context":
             return missing.why(file[2], failed.source, failed.containerfile)
-        return f"the stage or image of --from has no /{file[2]}", "write the path that it has there, from its root and not from its WORKDIR"
+        repair = "write the path that it has there, from its root and not from its WORKDIR"
+        return f"the stage or image of --from has no /{file[2]}", repair
     return None
 
 
@@ -94,7 +113,10 @@ def _of_pull(written: str, lines: Sequence[str]) -> tuple[str, str] | None:
     first = image.partition("/")[0]
     names = {"image": image, "host": first if "/" in image and re.search(r"[.:]|^localhost$", first) else "docker.io"}
     errors = "\n".join(line for line in lines if not _PULLING.match(line) and "STEP " not in line).replace(written, "")
-    return next(((cause.format(**names), repair.format(**names)) for words, cause, repair in _PULLS if re.search(words, errors, re.IGNORECASE)), None)
+    for words, cause, repair in _PULLS:
+        if re.search(words, errors, re.IGNORECASE):
+            return cause.format(**names), repair.format(**names)
+    return None
 
 
 def full_disk(folder: Path, environment: Mapping[str, str]) -> tuple[str, str]:
@@ -103,7 +125,8 @@ def full_disk(folder: Path, environment: Mapping[str, str]) -> tuple[str, str]:
     repair = "free some space there"
     if settings := environment.get("CONTAINERS_STORAGE_CONF"):
         places.insert(0, Path(tomllib.loads(Path(settings).read_text())["storage"]["graphroot"]))
-        repair += f"; this removes the layers of earlier builds: CONTAINERS_STORAGE_CONF={shlex.quote(settings)} buildah rmi --prune"
+        prune = f"CONTAINERS_STORAGE_CONF={shlex.quote(settings)} buildah rmi --prune"
+        repair += f"; this removes the layers of earlier builds: {prune}"
     free = {place: shutil.disk_usage(place).free for place in places if place.exists()}
     fullest = min(free, key=free.__getitem__)
     return f"the disk of {fullest} is too full for this build ({free[fullest] >> 20} MiB are free now)", repair

@@ -18,7 +18,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder.p
 Version = tuple[int, ...]
 OLDEST: Version = (1, 28)
 
-_WORDS = (*parsing.EXPANDING, "ARG", "CMD", "ENTRYPOINT", "FROM", "HEALTHCHECK", "MAINTAINER", "ONBUILD", "RUN", "SHELL")
+_WORDS = (
+    *parsing.EXPANDING,
+    "ARG",
+    "CMD",
+    "ENTRYPOINT",
+    "FROM",
+    "HEALTHCHECK",
+    "MAINTAINER",
+    "ONBUILD",
+    "RUN",
+    "SHELL",
+)
 # Each row: a pattern, the name of the syntax, the first buildah that has it, and what to write instead.
 _FLAGS: tuple[tuple[str, str, Version | None, str], ...] = (
     (r"COPY --parents(=true)?", "COPY --parents", (1, 40), "write a COPY for each folder"),
@@ -34,12 +45,21 @@ _FLAGS: tuple[tuple[str, str, Version | None, str], ...] = (
 _VARIABLES: tuple[tuple[str, str, Version | None, str], ...] = (
     (r"\$\{\w+[-+?]", "${NAME-word}, ${NAME+word} and ${NAME?word}", None, "write ${NAME:-word} or ${NAME:+word}"),
     (r"\$\{\w+:\?", "${NAME:?word}", (1, 30), 'write RUN test -n "$NAME"'),
-    (r"\$\{\w+[#%/]", "patterns in variables, such as ${NAME#v}", (1, 37), "use it in RUN, or pass the result as an argument"),
+    (
+        r"\$\{\w+[#%/]",
+        "patterns in variables, such as ${NAME#v}",
+        (1, 37),
+        "use it in RUN, or pass the result as an argument",
+    ),
 )
 _GIT = re.compile(r"git@|git://|ssh://|https?://\S+\.git(#|$)")
 
 
-def problems(stages: Collection[Stage], head: list[Instruction], version: Callable[[], Version]) -> Iterator[tuple[int, str]]:
+def problems(
+    stages: Collection[Stage],
+    head: list[Instruction],
+    version: Callable[[], Version],
+) -> Iterator[tuple[int, str]]:
     """Return each problem with its line. ``version``: that of the machine's buildah."""
     for each in (*head, *(each for stage in stages for each in stage.instructions)):
         yield from ((each.line, text) for text in _mistakes(each))
@@ -72,6 +92,7 @@ def _needed(each: Instruction) -> Iterator[tuple[str, Version | None, str]]:
 def _mistakes(each: Instruction) -> Iterator[str]:
     if each.word and each.word not in _WORDS:
         near = nearest(each.word, _WORDS)
-        yield f"{printable(each.word[:40])} is no instruction; " + (f"did you mean {near}?" if near else "does the line before lack a backslash?")
+        hint = f"did you mean {near}?" if near else "does the line before lack a backslash?"
+        yield f"{printable(each.word[:40])} is no instruction; {hint}"
     if any(mount.get("type") == "ssh" and mounts.is_required(mount) for mount in each.mounts):
-        yield "a build has no SSH agent for --mount=type=ssh; name the key in metadata.slipway.build.secrets, and mount it with type=secret"
+        yield "a build has no SSH agent for --mount=type=ssh; name the key in metadata.slipway.build.secrets instead"

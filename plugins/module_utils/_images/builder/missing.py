@@ -1,6 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the files that a Containerfile copies and the context lacks, and tell why. Find its bases without a name, too."""
+"""Find the files that a Containerfile copies and the context lacks, and tell why.
+
+Find its bases without a name, too.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,10 @@ _WILDCARD = re.compile(r"[*?[]")
 
 
 def check(stages: Sequence[Stage], found: Source, containerfile: str, arguments: Collection[str]) -> dict[int, str]:
-    """Raise ``InvalidInput`` with a line for each missing file. Return a note for each instruction whose patterns match nothing, by line."""
+    """Raise ``InvalidInput`` with a line for each missing file.
+
+    Return a note for each instruction whose patterns match nothing, by line.
+    """
     problems, idle = [f"{containerfile}:{text}" for stage in stages if (text := _without_base(stage, arguments))], {}
     for each in (each for stage in stages for each in stage.instructions):
         paths = _paths(each)
@@ -44,7 +50,8 @@ def _without_base(stage: Stage, arguments: Collection[str]) -> str:
     name = re.fullmatch(r"\$\{?(\w+)\}?", "".join(first.operands[:1]))
     if not name or name[1] in arguments or first.variables.get(name[1], "") != "":
         return ""
-    return f"{first.line}: the argument {name[1]} has no value; give it one above the first FROM, or in metadata.slipway.build.args"
+    repair = "give it one above the first FROM, or in metadata.slipway.build.args"
+    return f"{first.line}: the argument {name[1]} has no value; {repair}"
 
 
 def _paths(each: Instruction) -> list[str]:
@@ -56,13 +63,16 @@ def _paths(each: Instruction) -> list[str]:
 
 def _has(found: Source, path: str) -> bool:
     """A path may lead through a link, which only the build follows."""
-    folders = [str(each) for each in Path(path).parents[:-1]]
-    through_link = any((found.path / name).is_symlink() for folder in folders for name in source.selected(found, [folder]) if name.count("/") < path.count("/"))
-    return through_link or bool(source.selected(found, [path, copied.literal(path)]))
+    if source.selected(found, [path, copied.literal(path)]):
+        return True
+    above = source.selected(found, path.split("/")[:1])
+    return any((found.path / name).is_symlink() for name in above if name.count("/") < path.count("/"))
 
 
 def why(path: str, found: Source, containerfile: str) -> tuple[str, str]:
     """Return the cause and the repair for a path or pattern that the context lacks."""
+    if path.partition("/")[0] == ".git":
+        return "a build gets no .git", "take the commit from metadata.slipway.build.commitArg"
     there = _on_disk(found.path, path)
     if there is None:
         return f"{path} is not in the build context {found.path}", _elsewhere(path, found, containerfile)
@@ -72,7 +82,8 @@ def why(path: str, found: Source, containerfile: str) -> tuple[str, str]:
             return f"{ignore.find(found.path, own)} leaves out {name}", f"add the line !{name} at its end"
     if there.is_dir() and not any(there.iterdir()):
         return f"the folder {name} is empty, and git keeps no empty folder", "put a file into it, or create it with RUN mkdir"
-    return f"the build does not get {name}, since git or an ignore file leaves it out", "commit it, or create it in a stage of the build"
+    repair = "commit it, or create it in a stage of the build"
+    return f"the build does not get {name}, since git or an ignore file leaves it out", repair
 
 
 def _on_disk(folder: Path, path: str) -> Path | None:

@@ -1,7 +1,8 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Translate the options of ``RUN --mount`` for buildah 1.28. A mount that buildah reads as Docker does stays as it is written.
+"""Translate the options of ``RUN --mount`` for buildah 1.28.
 
+A mount that buildah reads as Docker does stays as it is written.
 Source: https://docs.docker.com/reference/dockerfile/ ("RUN --mount").
 """
 
@@ -33,7 +34,8 @@ def translated(each: Instruction, secrets: Collection[str]) -> Iterator[str]:
         if "type" not in options and previous != "bind":
             options = {"type": "bind", **options}
         previous = options.get("type", "bind")
-        # It frees only the lock of a step's last cache, and the next step would wait for ever. So that one locks for all.
+        # It frees only the lock of a step's last cache, and the next step would wait for ever. So that one locks for
+        # all.
         if locks and at in caches:
             options = options | {"sharing": "locked" if at == caches[-1] else "shared"}
         for result in _of_secret(options, each, secrets) if previous == "secret" else [options]:
@@ -47,7 +49,10 @@ def _renamed(options: dict[str, str], each: Instruction) -> dict[str, str]:
 
 
 def writable_context(each: Instruction) -> str:
-    """Return the name of the step's own copy of the context; "" if it needs none. buildah 1.28 would show its writes to later steps."""
+    """Return the name of the step's own copy of the context; "" if it needs none.
+
+    buildah 1.28 would show its writes to later steps.
+    """
     return f"slipway-writable-{each.line}" if any(map(_writes_context, each.mounts)) else ""
 
 
@@ -60,13 +65,18 @@ def secret_id(options: dict[str, str], each: Instruction) -> str:
     return parsing.expand(name, each.variables) or name
 
 
+def of_secrets(each: Instruction, secrets: Collection[str]) -> list[dict[str, str]]:
+    """Return the mounts of these secrets."""
+    return [mount for mount in each.mounts if mount.get("type") == "secret" and secret_id(mount, each) in secrets]
+
+
 def is_required(options: dict[str, str]) -> bool:
     return options.get("required", "false").lower() in ("", "1", "t", "true")
 
 
 def exports(each: Instruction, secrets: Collection[str]) -> str:
     """Return the commands of a shell that set the variables of ``env=``, which buildah lacks."""
-    found = [mount for mount in each.mounts if mount.get("type") == "secret" and "env" in mount and secret_id(mount, each) in secrets]
+    found = [mount for mount in of_secrets(each, secrets) if "env" in mount]
     return "".join(f'export {shlex.quote(mount["env"])}="$(cat {shlex.quote(_file_of(mount))})"; ' for mount in found)
 
 
@@ -75,7 +85,10 @@ def _file_of(options: dict[str, str]) -> str:
 
 
 def _of_secret(options: dict[str, str], each: Instruction, secrets: Collection[str]) -> Iterator[dict[str, str]]:
-    """Return a mount for the variable, and one for the file. buildah knows a secret only by ``id``, and needs a value for ``required``."""
+    """Return a mount for the variable, and one for the file.
+
+    buildah knows a secret only by ``id``, and needs a value for ``required``.
+    """
     name = secret_id(options, each)
     if "env" in options and name in secrets:
         yield {"type": "secret", "id": name, "target": _file_of(options), "mode": "0444"}  # every user may read a variable

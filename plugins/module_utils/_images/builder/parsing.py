@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read a Containerfile: its instructions, its stages, and the variables and the folder that each instruction has.
 
-A base image brings variables and a folder of its own, which the file does not tell. Values that depend on them are None.
+A base image brings variables and a folder of its own, which the file does not tell. Values that depend on them are
+None.
 Source: https://docs.docker.com/reference/dockerfile/ ("Format", "Environment replacement", "Scope", "Here-Documents").
 """
 
@@ -39,11 +40,13 @@ PLATFORM = {
 
 @dataclass
 class Instruction:
-    """A logical line: it may continue on further lines. ``line`` counts from 1. Comments and empty lines have no ``word``.
+    """A logical line: it may continue on further lines.
 
+    ``line`` counts from 1. Comments and empty lines have no ``word``.
     ``rest`` follows the word as it is written, and ``joined`` is the same on one line; ``lead`` precedes that.
     ``heredocs``: name, whether it is quoted, and content.
-    ``variables`` and ``workdir`` apply when the instruction begins; ``arguments`` are the words of ARG that declared variables, by name.
+    ``variables`` and ``workdir`` apply when the instruction begins; ``arguments`` are the words of ARG that declared
+    variables, by name.
     """
 
     line: int
@@ -84,12 +87,16 @@ class Instruction:
     def origins(self) -> list[str]:
         """The stages and images from which it copies or mounts."""
         copied = [flag.removeprefix("--from=") for flag in self.flags if flag.startswith("--from=")]
-        return [expand(name, self.variables) or name for name in (*copied, *(each["from"] for each in self.mounts if "from" in each))]
+        mounted = [each["from"] for each in self.mounts if "from" in each]
+        return [expand(name, self.variables) or name for name in (*copied, *mounted)]
 
 
 @dataclass
 class Stage:
-    """``instructions`` begin with FROM. ``parent``: the stage that is its base. The other fields are those of an instruction after the last."""
+    """``instructions`` begin with FROM.
+
+    ``parent``: the stage that is its base. The other fields are those of an instruction after the last.
+    """
 
     number: int
     name: str
@@ -110,7 +117,8 @@ class File:
 
     def stage(self, name: str, before: int | None = None) -> Stage | None:
         """Return the stage with this name or number, among the first ones."""
-        return next((each for each in reversed(self.stages[:before]) if name.lower() in (each.name.lower() or None, str(each.number))), None)
+        named = {key: each for each in self.stages[:before] for key in (each.name.lower(), str(each.number)) if key}
+        return named.get(name.lower())
 
     def needed(self, target: str) -> list[Stage]:
         """Return the stages that a build runs for this one, or for the last."""
@@ -119,7 +127,8 @@ class File:
         while waiting:
             if (stage := waiting.pop()) and stage.number not in found:
                 found[stage.number] = stage
-                waiting += [stage.parent, *(self.stage(name, stage.number) for each in stage.instructions for name in each.origins)]
+                origins = [name for each in stage.instructions for name in each.origins]
+                waiting += [stage.parent, *(self.stage(name, stage.number) for name in origins)]
                 if "$" in stage.base:  # it may mean any of them
                     waiting += self.stages[: stage.number]
         return [found[number] for number in sorted(found)]
@@ -174,7 +183,7 @@ def _declared(word: str, variables: Variables, outer: Variables, given: Mapping[
 
 
 def expand(word: str, variables: Variables) -> str | None:
-    """Return a word with the values of its variables, and without quotes; None if a value is unknown, or the word is less plain."""
+    """Return a word with its values and without quotes; None if a value is unknown, or the word is less plain."""
 
     def value(match: re.Match[str]) -> str:
         found = variables.get(match[1] or match[2])
@@ -187,7 +196,10 @@ def expand(word: str, variables: Variables) -> str | None:
 
 
 def references(text: str) -> Iterator[tuple[int, str]]:
-    """Return the position and the name of each variable. Between single quotes and after a backslash, a $ means none."""
+    """Return the position and the name of each variable.
+
+    Between single quotes and after a backslash, a $ means none.
+    """
     quote = ""
     for match in re.finditer(r"""\\.|["']|\$\{?(\w+)""", text):
         if match[1] and quote != "'":
@@ -211,7 +223,10 @@ def as_list(text: str) -> list[str]:
 
 
 def mount_options(flag: str) -> dict[str, str]:
-    """Return the options of ``--mount=``, each under its first name in Docker's reference. An option without a value has an empty one."""
+    """Return the options of ``--mount=``, each under its first name in Docker's reference.
+
+    An option without a value has an empty one.
+    """
     names = {"dst": "target", "destination": "target", "src": "source"}
     pairs = (part.partition("=") for part in re.sub("[\"']", "", flag.removeprefix("--mount=")).split(",") if part)
     return {names.get(key, key): value for key, _, value in pairs}
@@ -248,7 +263,14 @@ def _instruction(number: int, lines: Sequence[str], escape: str) -> Instruction:
     whole = "".join(parts).strip()
     word, written = whole.split(maxsplit=1)[:1] or [""], _INSTRUCTION.match(raw)
     joined = whole[len(word[0]) :].lstrip()
-    return Instruction(number, raw, word[0].upper(), written[2].rstrip() if written else joined, joined, whole.removesuffix(joined))
+    return Instruction(
+        number,
+        raw,
+        word[0].upper(),
+        written[2].rstrip() if written else joined,
+        joined,
+        whole.removesuffix(joined),
+    )
 
 
 def _is_empty(line: str) -> bool:

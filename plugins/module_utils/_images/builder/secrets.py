@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Read the secrets of a build from the environment, and keep their values out of its output and its image.
 
-A variable needs the prefix, so that a score.yaml can't ask for any variable of a pipeline, such as its credentials for AWS.
+A variable needs the prefix, so that a score.yaml can't ask for any variable of a pipeline, such as its credentials for
+AWS.
 """
 
 from __future__ import annotations
@@ -47,7 +48,8 @@ def read(names: Sequence[str], environ: Mapping[str, str] = os.environ) -> dict[
 def _check_name(name: str, names: Sequence[str]) -> None:
     if not re.fullmatch(NAME, name):
         raise InvalidInput("is no name; write letters, digits, dots, dashes and underscores")
-    if other := next((each for each in names if each != name and variable(name) in (variable(each), variable(each) + _FILE)), None):
+    sharing = (each for each in names if each != name and variable(name) in (variable(each), variable(each) + _FILE))
+    if other := next(sharing, None):
         raise InvalidInput(f"shares the variable {variable(name)} with {printable(other)}; rename one")
 
 
@@ -61,7 +63,8 @@ def _value(own: str, environ: Mapping[str, str]) -> bytes:
     try:
         value = os.fsencode(text) or read_file(Path(path).expanduser(), BUILD_SECRET)
     except (OSError, RuntimeError) as error:  # the path is not quoted: it may be the value, in the wrong variable
-        raise InvalidInput(f"can't be read from the file that {own}{_FILE} names ({getattr(error, 'strerror', error)}); correct the path") from None
+        why = getattr(error, "strerror", error)
+        raise InvalidInput(f"can't be read from the file that {own}{_FILE} names ({why}); correct the path") from None
     if not value.strip():
         raise InvalidInput(f"is empty; correct {own}{_FILE if path else ''}")
     return value
@@ -74,7 +77,8 @@ def masking(values: Mapping[str, bytes]) -> Callable[[str], str]:
         text = value.decode(errors="replace").strip()
         hidden |= {text, *(line.strip() for line in text.splitlines() if len(line.strip()) >= _TELLING)}
         hidden |= {part for part in _PART.findall(text) if re.search(r"\d", part)} | {a or b for a, b in _ASSIGNED.findall(text)}
-        hidden |= {line for each in (value, value.strip()) for line in base64.encodebytes(each).decode().split() if len(line) >= _TELLING}
+        encoded = (base64.encodebytes(value) + base64.encodebytes(value.strip())).decode()
+        hidden |= {line for line in encoded.split() if len(line) >= _TELLING}
     ordered = sorted(hidden, key=len, reverse=True)
 
     def masked(line: str) -> str:

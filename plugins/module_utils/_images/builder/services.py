@@ -85,8 +85,9 @@ class Request:
 
 @dataclass(frozen=True)
 class ImageSpec:
-    """A requested image: its source, its key, and its possible tags in order of preference. ``migration``: as in ``Image``.
+    """A requested image: its source, its key, and its possible tags in order of preference.
 
+    ``migration``: as in ``Image``.
     ``containerfile`` is relative to the source.
     """
 
@@ -156,7 +157,8 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
     if not (service.source / service.containerfile).is_file():
         raise InvalidInput(f"{service.name} has no {service.source / service.containerfile}: create it, or set containerfile", service=service.name)
     if service.commit_argument in (*service.arguments, *request.bases):
-        raise InvalidInput(f"{service.name}: the argument {service.commit_argument} is for the commit, but has a value already; choose another name")
+        said = f"the argument {service.commit_argument} is for the commit, but has a value already"
+        raise InvalidInput(f"{service.name}: {said}; choose another name")
     with wrong_at(service.name):
         found, file = _identify(request, service)
     if found.dirty:
@@ -193,7 +195,8 @@ def _identify(request: Request, service: Service) -> tuple[source.Source, str]:
 def _migration(service: Service, found: source.Source, file: str) -> str:
     """Hash the files of the migration, and the recipe, which decides what its command does with them."""
     folder = copied.literal(os.path.relpath(service.source.resolve(), found.path))
-    matched = {pattern: source.matching(found, f"./{folder}/{pattern}" if service.context else pattern) for pattern in service.migration_files}
+    prefix = f"./{folder}/" if service.context else ""
+    matched = {pattern: source.matching(found, prefix + pattern) for pattern in service.migration_files}
     if unmatched := [printable(pattern) for pattern, files in matched.items() if not files]:
         raise InvalidInput(
             f"{service.name}: metadata.slipway.migrate.files: no file of the build matches {', '.join(unmatched)}; "
@@ -241,7 +244,10 @@ def _existing(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
 
 
 def _recipes(request: Request, absent: Sequence[ImageSpec]) -> list[buildah.Recipe]:
-    """Raise ``InvalidInput`` with the problems of all builds, before the first one starts. An image that exists needs no secret."""
+    """Raise ``InvalidInput`` with the problems of all builds, before the first one starts.
+
+    An image that exists needs no secret.
+    """
     recipes, problems = [], []
     for wanted in absent:
         try:
@@ -261,12 +267,29 @@ def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
     needed = file.needed(service.stage)
     pinned = buildah.needs_pinned(lacking.least(needed, file.head))
     idle = missing.check(needed, wanted.source, wanted.containerfile, arguments)
-    given = containerfile.Given(service.stage, arguments, partial(source.digest_of, wanted.source), tuple(values), idle, partial(buildah.version, pinned))
+    given = containerfile.Given(
+        service.stage,
+        arguments,
+        partial(source.digest_of, wanted.source),
+        tuple(values),
+        idle,
+        partial(buildah.version, pinned),
+    )
     translated = containerfile.translate(text, wanted.containerfile, given)
     for note in (*idle.values(), *translated.notes, *_without_effect(wanted, file)):
         request.progress(f"image {service.name}: {note}")
     return buildah.Recipe(
-        service.name, wanted.source, wanted.containerfile, service.stage, request.bases, wanted.arguments, {}, request.cache, translated, values, pinned
+        service.name,
+        wanted.source,
+        wanted.containerfile,
+        service.stage,
+        request.bases,
+        wanted.arguments,
+        {},
+        request.cache,
+        translated,
+        values,
+        pinned,
     )
 
 
@@ -275,10 +298,16 @@ def _without_effect(wanted: ImageSpec, file: parsing.File) -> Iterator[str]:
     declared = {name for stage in file.stages for name in stage.arguments}
     if service.commit_argument and service.commit_argument not in declared:
         yield f"{wanted.containerfile} does not use the commit; write ARG {service.commit_argument} below FROM"
-    own, used = ignore.find(service.source.resolve(), service.containerfile), ignore.find(root, wanted.containerfile if service.context else "")
+    own, used = (
+        ignore.find(service.source.resolve(), service.containerfile),
+        ignore.find(
+            root,
+            wanted.containerfile if service.context else "",
+        ),
+    )
     if own and not (used and own.samefile(used)):
-        repair = f"rename it to {Path(service.containerfile).name}.dockerignore, with paths from {root}" if service.context else "rename it to .dockerignore"
-        yield f"{own} has no effect; {repair}"
+        name = f"{Path(service.containerfile).name}.dockerignore" if service.context else ".dockerignore"
+        yield f"{own} has no effect; name it {name}, and begin its paths at {root}"
 
 
 def _build(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Image:
@@ -398,4 +427,14 @@ def request_from(
     registry = Registry.connect(host, ca_file, auth_file, aws_profile=profile, identity=tls.Identity.from_params(params["registry"]))
     is_given = ca_file or params["registry"].get("client_cert")
     access = buildah.Access(host, registry.certificates if is_given else None, auth_file, partial(ecr.credential, host, profile))
-    return Request(services, params["bases"], registry, access, environment, cache, check_mode, progress, Path(params.get("project_dir") or "."))
+    return Request(
+        services,
+        params["bases"],
+        registry,
+        access,
+        environment,
+        cache,
+        check_mode,
+        progress,
+        Path(params.get("project_dir") or "."),
+    )

@@ -107,7 +107,17 @@ def _former(path: Path, since: str) -> set[str]:
         return set()
     found = _git(path, "ls-tree", "-r", "-z", "--name-only", "HEAD")
     if last := _git(path, "log", "-1", "--format=%H", "--", f":(literal){since}").strip():
-        found += _git(path, "log", "-z", "--format=", "--name-only", "--relative", "--no-renames", "--diff-filter=D", f"{last}..HEAD")
+        found += _git(
+            path,
+            "log",
+            "-z",
+            "--format=",
+            "--name-only",
+            "--relative",
+            "--no-renames",
+            "--diff-filter=D",
+            f"{last}..HEAD",
+        )
     return set(found.split("\0")) - {""}
 
 
@@ -140,7 +150,10 @@ def selected(source: Source, patterns: Sequence[str]) -> list[str]:
 
 
 def digest_of(source: Source, patterns: Sequence[str]) -> str:
-    """Return a digest (hex) over the files that these sources of COPY match. One without a match may lead through a link, so then all count."""
+    """Return a digest (hex) over the files that these sources of COPY match.
+
+    One without a match may lead through a link, so then all count.
+    """
     found = [selected(source, [pattern]) for pattern in patterns]
     return content_of(source, [name for names in found for name in names]) if all(found) else source.content
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Rewrite the instructions of a stage that buildah 1.28 refuses, or to which it gives another meaning than Docker.
 
-Source: https://docs.docker.com/reference/dockerfile/ ("Scope", "Automatic platform ARGs", "Notes about specifying volumes", "HEALTHCHECK").
+Source: https://docs.docker.com/reference/dockerfile/ ("Scope", "Automatic platform ARGs", "Notes about specifying
+volumes", "HEALTHCHECK").
 """
 
 from __future__ import annotations
@@ -25,7 +26,8 @@ def instructions(stage: Stage, file: File, version: Callable[[], Version]) -> li
     first, *rest = (_respelled(each, stage, file) for each in stage.instructions)
     # buildah discards what a step writes below a VOLUME.
     late = [each for at, each in enumerate(rest) if _is_written(each, rest[at:]) and version() < _KEEPS_VOLUMES]
-    ended = [replace(each, raw=each.raw.rstrip("\n") + "\n") if late else each for each in (*(each for each in rest if each not in late), *late)]
+    ordered = [*(each for each in rest if each not in late), *late]
+    ended = [replace(each, raw=each.raw.rstrip("\n") + "\n") if late else each for each in ordered]
     return [first, *_inherited(stage), *ended]
 
 

@@ -19,8 +19,9 @@ _DEADLINE = 120.0
 
 @contextmanager
 def workspace(cache: Path, environment: Callable[[], Mapping[str, str]], program: str = "") -> Iterator[Path]:
-    """Create an empty folder, and remove it afterwards. buildah runs with ``environment``, which selects the storage whose containers are removed.
+    """Create an empty folder, and remove it afterwards.
 
+    buildah runs with ``environment``, which selects the storage whose containers are removed.
     ``program``: a newer buildah than the machine's, which does not see its containers.
     """
     home = cache / "builds"

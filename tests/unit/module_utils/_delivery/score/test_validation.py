@@ -114,9 +114,17 @@ FORM = [
     ),
     # what is ours
     ("    build:", "    biuld:", "6:5: metadata.slipway.biuld: unknown key; did you mean `build`?"),
-    ("containerfile:", "dockerfile:", "6:13: metadata.slipway.build.dockerfile: unknown key; known here: args, commitArg, containerfile, context"),
+    (
+        "containerfile:",
+        "dockerfile:",
+        "6:13: metadata.slipway.build.dockerfile: unknown key; known here: args, commitArg, containerfile, context",
+    ),
     ("target: runtime", "context: ../other", "6:52: metadata.slipway.build.context: "),
-    ("target: runtime", "commitArg: LEVEL", "6:54: metadata.slipway.build.commitArg: `LEVEL` has a value in `args`; remove it there"),
+    (
+        "target: runtime",
+        "commitArg: LEVEL",
+        "6:54: metadata.slipway.build.commitArg: `LEVEL` has a value in `args`; remove it there",
+    ),
     ("target: runtime", "secrets: [a=b]", "6:53: metadata.slipway.build.secrets[0]: "),
     (
         "containerfile: Containerfile",

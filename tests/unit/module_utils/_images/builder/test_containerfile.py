@@ -82,7 +82,17 @@ def test_what_has_no_equivalent_is_refused_with_its_line(text: str, message: str
 
 
 @pytest.mark.parametrize(
-    ("numbers", "line"), [((1, 1, 3), 3), ((1, 2, 3), 4), ((1, 3, 3), 8), ((2, 3, 3), 16), ((2, 2, 4), 11), ((2, 4, 4), 16), ((3, 1, 1), 0), ((1, 1, 0), 0)]
+    ("numbers", "line"),
+    [
+        ((1, 1, 3), 3),
+        ((1, 2, 3), 4),
+        ((1, 3, 3), 8),
+        ((2, 3, 3), 16),
+        ((2, 2, 4), 11),
+        ((2, 4, 4), 16),
+        ((3, 1, 1), 0),
+        ((1, 1, 0), 0),
+    ],
 )
 def test_a_step_of_buildah_has_a_line(numbers: tuple[int, int, int], line: int) -> None:
     assert translate(PLAIN + PLAIN.replace("ARG BASE", ""), "D").line_of(*numbers) == line

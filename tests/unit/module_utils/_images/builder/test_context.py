@@ -58,12 +58,25 @@ def commit(folder: Path) -> str:
 
 def request(fake: FakeRegistry, root: Path, said: list[str] | None = None, **web: Any) -> services.Request:
     both = [
-        replace(services.Service("web", root / "apps/web", "../../Dockerfile", "", "web", {"APP": "web"}, "", context="../.."), **web),
+        replace(
+            services.Service("web", root / "apps/web", "../../Dockerfile", "", "web", {"APP": "web"}, "", context="../.."),
+            **web,
+        ),
         services.Service("api", root / "apps/api", "Dockerfile", "", "api", {}, "", context="../.."),
     ]
     registry = Registry(fake.host, Pool(lambda: trust(None)), scheme="http", sleep=lambda _: None)
     progress = (said if said is not None else []).append
-    return services.Request(both, {}, registry, buildah.Access(fake.host, None, None), dict, root.parent / "cache", True, progress, root)
+    return services.Request(
+        both,
+        {},
+        registry,
+        buildah.Access(fake.host, None, None),
+        dict,
+        root.parent / "cache",
+        True,
+        progress,
+        root,
+    )
 
 
 @pytest.fixture
@@ -109,13 +122,19 @@ def test_a_migration_names_files_from_the_folder_of_its_service(fake: FakeRegist
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        ({"context": "../../.."}, r"web: the context \.\./\.\./\.\. is .*, which is outside of the project; write \.\./\.\. at most"),
+        (
+            {"context": "../../.."},
+            r"web: the context \.\./\.\./\.\. is .*, which is outside of the project; write \.\./\.\. at most",
+        ),
         ({"containerfile": "../api/Other"}, "web: apps/api/Other:2: the argument BASE has no value"),
         ({"stage": "last"}, "Dockerfile has no stage last"),
         ({"context": "../api"}, "is not above"),
         ({"context": ".."}, "Dockerfile is outside of the context"),
         ({"commit_argument": "APP"}, "APP is for the commit, but has a value already"),
-        ({"secrets": ["a", "b.c"]}, "web: the build secret a has no value; .*\nweb: the build secret b.c .* SLIPWAY_BUILD_SECRET_B_C_FILE"),
+        (
+            {"secrets": ["a", "b.c"]},
+            "web: the build secret a has no value; .*\nweb: the build secret b.c .* SLIPWAY_BUILD_SECRET_B_C_FILE",
+        ),
     ],
 )
 def test_a_mistake_stops_all_builds(fake: FakeRegistry, root: Path, options: dict[str, Any], message: str) -> None:
@@ -152,7 +171,10 @@ def test_a_secret_without_one_value_is_refused(names: list[str], environ: dict[s
     assert "hidden" not in caught.value.message
 
 
-@pytest.mark.parametrize("form", ["{}", "{}\r\n", "//host/:_authToken={}\nx=y", "<password>{}</password>", "https://me:{}@host", "machine h password {}"])
+@pytest.mark.parametrize(
+    "form",
+    ["{}", "{}\r\n", "//host/:_authToken={}\nx=y", "<password>{}</password>", "https://me:{}@host", "machine h password {}"],
+)
 def test_output_lacks_the_token_of_a_file(form: str) -> None:
     chance = random.Random(form)
     for _ in range(50):
@@ -167,14 +189,37 @@ def test_output_lacks_the_token_of_a_file(form: str) -> None:
     ("step", "context", "message"),
     [
         ("COPY main.js mian.js /", "", "mian.js is not in the build context .*; did you mean `main.js`"),
-        ("COPY ../../lock /", "", "lock is not in the build context .*; it is in .*project, so name that folder in metadata.slipway.build.context"),
-        ("COPY main.js /", "../..", "main.js is not in the build context .*; paths begin at the context, so write apps/web/main.js"),
-        ("RUN --mount=source=apps/web/notes.md,target=/n true", "../..", ".*dockerignore leaves out apps/web/notes.md; add the line !apps/web/notes.md"),
-        ("ADD target/*.jar /", "", "the build does not get target/a.jar, since git .*; commit it, or create it in a stage"),
+        (
+            "COPY ../../lock /",
+            "",
+            "lock is not in the build context .*; it is in .*project, so name that folder in metadata.slipway.build.context",
+        ),
+        (
+            "COPY main.js /",
+            "../..",
+            "main.js is not in the build context .*; paths begin at the context, so write apps/web/main.js",
+        ),
+        (
+            "RUN --mount=source=apps/web/notes.md,target=/n true",
+            "../..",
+            ".*dockerignore leaves out apps/web/notes.md; add the line !apps/web/notes.md",
+        ),
+        (
+            "ADD target/*.jar /",
+            "",
+            "the build does not get target/a.jar, since git .*; commit it, or create it in a stage",
+        ),
+        ("COPY .git /g", "../..", "a build gets no .git; take the commit from"),
         ("COPY empty /", "", "the folder empty is empty"),
     ],
 )
-def test_a_missing_file_is_named_with_its_cause_before_the_build(fake: FakeRegistry, root: Path, step: str, context: str, message: str) -> None:
+def test_a_missing_file_is_named_with_its_cause_before_the_build(
+    fake: FakeRegistry,
+    root: Path,
+    step: str,
+    context: str,
+    message: str,
+) -> None:
     text = f"FROM scratch AS unused\nCOPY absent /\nFROM scratch\n{step}\n"
     write(root / "apps/web", {"Dockerfile": text, ".gitignore": "target", "target/a.jar": ""})
     (root / "apps/web/empty").mkdir()

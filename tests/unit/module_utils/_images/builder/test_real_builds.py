@@ -43,7 +43,10 @@ ROWS = {
         "RUN --network=default --mount=target=/m cp /m/a.txt /1\nCOPY --link --chmod=600 --chown=node a.txt /2\n",
         {"/1": "A", "/2": "A"},
     ),
-    "patterns": ('COPY .npmrc* /\nCOPY a.txt yarn.lock* /1/\nADD ["s?b/*.txt", "/2 2/"]\nCOPY ../a.txt /3\n', {"/1/a.txt": "A", "/2 2/b.txt": "B", "/3": "A"}),
+    "patterns": (
+        'COPY .npmrc* /\nCOPY a.txt yarn.lock* /1/\nADD ["s?b/*.txt", "/2 2/"]\nCOPY ../a.txt /3\n',
+        {"/1/a.txt": "A", "/2 2/b.txt": "B", "/3": "A"},
+    ),
     "stages": (
         "FROM --platform=$BUILDPLATFORM base AS On-Linux\nARG A=1 B=2\nFROM on-$TARGETOS AS Two\nARG TARGETOS\nRUN echo $A$TARGETOS > /1\n"
         "FROM scratch AS unused\nRUN --device=a true\nFROM base\nCOPY --from=two /1 /1\n",
@@ -59,7 +62,10 @@ ROWS = {
         {"/v/1": "e\n"},
     ),
     "equal layers": ("COPY a.txt /1\nCOPY a.txt /1\nCOPY a.txt /2\n", {"/1": "A", "/2": "A"}),
-    "locked caches": (f"RUN {LOCKED} echo 1 > /1\nRUN {LOCKED} --mount=type=cache,target=/e,sharing=private echo 2 > /2\n", {"/1": "1\n", "/2": "2\n"}),
+    "locked caches": (
+        f"RUN {LOCKED} echo 1 > /1\nRUN {LOCKED} --mount=type=cache,target=/e,sharing=private echo 2 > /2\n",
+        {"/1": "1\n", "/2": "2\n"},
+    ),
 }
 
 
@@ -102,7 +108,11 @@ def test_the_cache_hides_no_change_of_a_mounted_file_or_an_argument(real: Builde
 TOKEN = "npm_4b825dc642cb6eb9"
 
 
-def test_a_secret_reaches_its_steps_and_nothing_else(real: Builder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_secret_reaches_its_steps_and_nothing_else(
+    real: Builder,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setenv("SLIPWAY_BUILD_SECRET_NPM_TOKEN", TOKEN)
     monkeypatch.setenv("SLIPWAY_BUILD_SECRET_NPMRC_FILE", str(write(tmp_path, {"rc": "a=b"}) / "rc"))
     variable = "RUN --mount=type=secret,id=npm-token,env=T"
@@ -124,7 +134,11 @@ USER node
     assert real.build(folder, secrets=names).image == found.image
 
 
-def test_a_step_can_neither_show_nor_keep_a_secret(real: Builder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_step_can_neither_show_nor_keep_a_secret(
+    real: Builder,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setenv("SLIPWAY_BUILD_SECRET_T", TOKEN)
     step, pushed = "FROM base\nRUN --mount=type=secret,id=t", real.fake.count("PUT")
     with pytest.raises(CommandFailed, match=r"is \*\*\*") as caught:
@@ -149,7 +163,12 @@ def test_a_service_of_a_monorepo_gets_its_files_and_its_commit(real: Builder, tm
 @pytest.mark.parametrize(
     ("steps", "status", "cause", "repair"),
     [
-        ("FROM node:0", 0, "the registry or its mirror has no image docker.io/library/node:0", "correct the name or the tag"),
+        (
+            "FROM node:0",
+            0,
+            "the registry or its mirror has no image docker.io/library/node:0",
+            "correct the name or the tag",
+        ),
         ("FROM limited", 429, "docker.io limits the rate of pulls", "podman login docker.io.*registries.conf"),
         ("FROM private", 401, "docker.io refuses docker.io/library/private:latest", "podman login docker.io"),
         ("FROM down", 503, "docker.io gives no usable answer", "registries.conf"),
@@ -159,7 +178,14 @@ def test_a_service_of_a_monorepo_gets_its_files_and_its_commit(real: Builder, tm
         ("COPY $HOME /a", 0, "root is not in the build context", "correct the path"),
     ],
 )
-def test_a_failure_has_its_line_its_cause_and_its_repair(real: Builder, tmp_path: Path, steps: str, status: int, cause: str, repair: str) -> None:
+def test_a_failure_has_its_line_its_cause_and_its_repair(
+    real: Builder,
+    tmp_path: Path,
+    steps: str,
+    status: int,
+    cause: str,
+    repair: str,
+) -> None:
     body = b'{"errors": [{"code": "TOOMANYREQUESTS"}]}' if status == 429 else b""
     real.fake.faults = [Fault("GET", "library/(?!base).*/manifests", status, {"Retry-After": "0"}, 99, body=body)] if status else []
     with pytest.raises(CommandFailed) as caught:
@@ -169,7 +195,10 @@ def test_a_failure_has_its_line_its_cause_and_its_repair(real: Builder, tmp_path
     assert re.match(f"  next:  .*{repair}", last)
 
 
-def test_a_login_of_podman_counts_beside_the_credentials_of_our_registry(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_login_of_podman_counts_beside_the_credentials_of_our_registry(
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setenv("XDG_RUNTIME_DIR", str(tmp_path))
     with builder(tmp_path) as own, serve(FakeRegistry(users={"me": "word"}, auth="basic")) as private:
         replace(own, fake=private).publish("base")

@@ -177,9 +177,16 @@ def test_a_build_that_fails_shows_its_step_and_its_last_lines(fake: FakeRegistry
     assert [path.name for path in (tmp_path / "cache" / "builds").iterdir()] == ["lock"]
 
 
-def test_a_disk_that_fills_up_outside_of_a_step_is_named(fake: FakeRegistry, folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_disk_that_fills_up_outside_of_a_step_is_named(
+    fake: FakeRegistry,
+    folder: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(services, "workspace", lambda *_: Path("/dev/full").write_text("x"))
-    with pytest.raises(CommandFailed, match=r"building hello failed: the disk of .* is too full .*\n  next:  free some space"):
+    with pytest.raises(
+        CommandFailed,
+        match=r"building hello failed: the disk of .* is too full .*\n  next:  free some space",
+    ):
         services.ensure(request(fake, folder, bases={}, check_mode=False))
 
 
