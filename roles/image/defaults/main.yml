@@ -1,8 +1,8 @@
 ---
+image_project_dir: .
 image_bases: {}
 # Change it to rebuild the base images from the latest packages. This also rebuilds the images of all services.
 image_base_generation: "1"
-image_project_dir: .
 image_record_dir: ""
 image_tagged: []
 image_lock_file: images.lock.yml

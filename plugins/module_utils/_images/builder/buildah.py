@@ -40,6 +40,7 @@ _DEADLINE = 1800.0
 _STEP = re.compile(r"(?:\[(\d+)/\d+\] )?STEP (\d+)/(\d+): (.*)")
 _DISK_NEEDED = 1 << 30
 _SHOWN_LINES, _SHOWN_WIDTH = 20, 500
+_WORKDIR = "{{.OCIv1.Config.WorkingDir}}"
 _KEPT = "localhost/slipway-kept"
 
 
@@ -140,43 +141,26 @@ def _buildah_build(
     def built(text: str, stage: str, *options: str) -> str:
         file.write_text(text, errors="surrogateescape")
         # buildah prints its steps to standard output, and their commands print to both.
-        merged = [
-            "/bin/sh",
-            "-c",
-            'exec "$0" "$@" 1>&2',
-            *argv,
-            *([f"--target={stage}"] if stage else []),
-            *options,
-            str(context),
-        ]
+        merged = ["/bin/sh", "-c", 'exec "$0" "$@" 1>&2', *argv, *options]
+        merged += [*([f"--target={stage}"] if stage else []), str(context)]
         command.run(merged, deadline=_DEADLINE, env=environment, on_line=shown.take)
         return identity.read_text().strip()
 
     try:
-        translated = translated.placed(
-            lambda text: _inspected(
-                built(text, ""),
-                "{{.OCIv1.Config.WorkingDir}}",
-                environment,
-            )
-        )
-        text, arguments = translated.text, recipe.all_arguments
-        foundation = containerfile.foundation(text, recipe.stage, arguments)
-        if foundation and (
-            kept := _kept_image(
-                foundation,
-                translated.format,
-                arguments,
-                partial(built, text),
-                environment,
-            )
-        ):
-            text = foundation.replaced_by(kept)
-        return built(text, recipe.stage), translated
+        translated = translated.placed(lambda text: _inspected(built(text, ""), _WORKDIR, environment))
+        return built(_shortened(translated, recipe, built, environment), recipe.stage), translated
     except CommandFailed as error:
         raise _failed(recipe, shown, error, environment, registry) from None
     finally:
         given.unlink(missing_ok=True)
+
+
+def _shortened(translated: Translated, recipe: Recipe, built: Callable[..., str], environment: Mapping[str, str]) -> str:
+    """Return the text, with a kept image in place of the stage below the last one if there is one."""
+    text, arguments = translated.text, recipe.all_arguments
+    foundation = containerfile.foundation(text, recipe.stage, arguments)
+    kept = foundation and _kept_image(foundation, translated.format, arguments, partial(built, text), environment)
+    return foundation.replaced_by(kept) if foundation and kept else text
 
 
 def _failed(

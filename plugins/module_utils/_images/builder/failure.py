@@ -111,10 +111,10 @@ def explain(failed: Failed) -> tuple[str, str] | None:
 def _of_pull(written: str, lines: Sequence[str]) -> tuple[str, str] | None:
     image = next((found[1] for line in reversed(lines) if (found := _PULLING.match(line))), written)
     first = image.partition("/")[0]
-    names = {"image": image, "host": first if "/" in image and re.search(r"[.:]|^localhost$", first) else "docker.io"}
+    names = {"image": image, "host": first if "/" in image and re.search(r"[.:]|\Alocalhost\Z", first) else "docker.io"}
     errors = "\n".join(line for line in lines if not _PULLING.match(line) and "STEP " not in line).replace(written, "")
     for words, cause, repair in _PULLS:
-        if re.search(words, errors, re.IGNORECASE):
+        if re.findall(words, errors, re.IGNORECASE):
             return cause.format(**names), repair.format(**names)
     return None
 

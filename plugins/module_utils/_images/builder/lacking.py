@@ -52,7 +52,7 @@ _VARIABLES: tuple[tuple[str, str, Version | None, str], ...] = (
         "use it in RUN, or pass the result as an argument",
     ),
 )
-_GIT = re.compile(r"git@|git://|ssh://|https?://\S+\.git(#|$)")
+_GIT = re.compile(r"git@|git://|ssh://|https?://\S+\.git(#|\Z)")
 
 
 def problems(

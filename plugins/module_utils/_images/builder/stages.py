@@ -38,7 +38,7 @@ def _respelled(each: Instruction, stage: Stage, file: File) -> Instruction:
         return found.name if found else name
 
     flags = [flag for flag in each.flags if not _WITHOUT_EFFECT.fullmatch(f"{each.word} {flag}")]
-    flags = [re.sub(r"(?<=[-=,]from=)[\w.-]+(?=,|$)", lambda name: declared(name[0]), flag) for flag in flags]
+    flags = [re.sub(r"(?<=[-=,]from=)[\w.-]+(?=,|\Z)", lambda name: declared(name[0]), flag) for flag in flags]
     command = each.command
     if each.word == "FROM" and each.operands:
         # buildah looks for the stage before it knows the platform.
