@@ -34,6 +34,7 @@ class Limit:
 
 
 SCORE = Limit("`score.yaml` of a service", MIB, "keep long texts in files beside it (`source`)", 10_000)
+APPLICATION = Limit("compose file, Dockerfile, Procfile or `.env` that `init` reads", MIB, "shorten it", 50_000)
 FLAGS = Limit("file of feature flags of a service (a simple flag has about ten values)", MIB, "remove flags that no program asks for", 10_000)
 OBSERVABILITY = Limit("rules or dashboard of a service (folder `observability`)", MIB, "split it into several files", 10_000)
 GRAFANA = Limit("dashboard in the format of Grafana; without its spaces, it must fit into a ConfigMap of 1 MiB", 16 * MIB, "split it")
@@ -61,6 +62,7 @@ ANSWER = Limit("other JSON that a server or a program returns", 256 * MIB, "ask 
 
 TABLE = (
     SCORE,
+    APPLICATION,
     FLAGS,
     OBSERVABILITY,
     RULES,
@@ -110,6 +112,8 @@ LISTED_MANIFESTS = Count("manifests that an image lists", 2000, "build it for fe
 INDEX_LEVELS = Count("levels of indexes in an image", 8, "list the manifests in a single index")
 REFERRER_LEVELS = Count("levels of attachments to attachments", 8, "attach them to the image itself")
 KEY_ROUNDS = Count("rounds to derive the key of a PKCS #12 file", 5_000_000, "export it with fewer")  # seconds of work; its author must not cause hours
+COMPOSE_FILES = Count("compose files that `init` reads", 100, "check that none includes or extends itself")
+SOURCE_FILES = Count("files in which `init` looks for variables, upper folders first", 5000, "add the others' by hand")
 
 COUNTS = (
     FLAG_BYTES,
@@ -124,6 +128,8 @@ COUNTS = (
     INDEX_LEVELS,
     REFERRER_LEVELS,
     KEY_ROUNDS,
+    COMPOSE_FILES,
+    SOURCE_FILES,
 )
 
 

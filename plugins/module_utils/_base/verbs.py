@@ -368,6 +368,21 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
     },
 }
 VERBS: Mapping[str, Verb] = {name: verb for group in GROUPS.values() for name, verb in group.items()}
+INIT = Verb(
+    "FOLDER",
+    "write score.yaml for an application, from its compose file, Dockerfile, Procfile or source",
+    {
+        "name": Option("NAME", "the service's name, or the prefix of several; by default that of the folder"),
+        "file": Option("FILE,...", "read these compose files instead of the usual ones", "f"),
+        "dockerfile": Option("FILE", "build with this file"),
+        "profile": Option("NAME,...", "also take the services of these profiles"),
+        "keep": Option("NAME,...", "run these services of the compose file from their ready-made images"),
+        "skip": Option("NAME,...", "leave out these services of the compose file"),
+        **_CHECK,
+    },
+    ["init services/shop", "init ../shop --file compose.yaml,compose.prod.yaml --check"],
+)
+"""The verb that takes no environment."""
 
 
 def lacking(play: Play, variables: Mapping[str, str]) -> str:

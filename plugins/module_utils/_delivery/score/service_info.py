@@ -61,13 +61,15 @@ def gather(
     login_secret: str | None = None,
     released: sharing.Released = None,
     gateway: Mapping[str, Any] | None = None,
+    unwritten: Mapping[Path, str] | None = None,
 ) -> Info:
     """Read and validate every score.yaml. Raise ``InvalidInput`` with the problems of all files.
 
     ``provided``: the resources of the inventory. ``login_secret``: the name of the secret of the company's login; "" if the environment has none.
     None means that the inventory is unknown: what only it can answer is left open. ``gateway``: a team's own, as ``gateway_info`` found it.
+    ``unwritten``: the text of each score.yaml that does not exist yet.
     """
-    found, environment = read(items, namespace, domain, project, provided, released)
+    found, environment = read(items, namespace, domain, project, provided, released, unwritten)
     if provided is not None:
         for context in found:
             context.check_variables()
@@ -95,13 +97,20 @@ def gather(
 
 
 def read(
-    items: Sequence[Mapping[str, Any]], namespace: str, domain: str, project: Path, provided: Sequence[Mapping[str, Any]] | None, released: sharing.Released
+    items: Sequence[Mapping[str, Any]],
+    namespace: str,
+    domain: str,
+    project: Path,
+    provided: Sequence[Mapping[str, Any]] | None,
+    released: sharing.Released,
+    unwritten: Mapping[Path, str] | None = None,
 ) -> tuple[list[Context], render.Environment]:
     """Return each service as its score.yaml and the inventory describe it, and the environment without images and bindings."""
     inputs.check_namespace(namespace)
     services = inputs.services(items, project)
     shared = None if provided is None else parse(provided)
-    workloads = validate.load([service.source for service in services], shared)
+    sources = [dataclasses.replace(each.source, text=(unwritten or {}).get(each.source.path, "")) for each in services]
+    workloads = validate.load(sources, shared)
     environment = render.Environment(inputs.settings("", namespace, {"domain": domain}), {}, {}, provided=shared or (), released=released)
     return render.contexts(workloads, services, environment), environment
 

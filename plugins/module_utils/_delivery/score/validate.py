@@ -29,10 +29,11 @@ _ASTRAY = "is no setting here"
 
 @dataclass(frozen=True)
 class Source:
-    """A score.yaml file. ``name`` is the service's name in the inventory, if given."""
+    """A score.yaml file. ``name``: the service's name in the inventory, if given. ``text``: if it is unwritten."""
 
     path: Path
     name: str | None = None
+    text: str = ""
 
 
 def check_text(text: str, file: str, folder: Path, items: Sequence[Provided] = ()) -> tuple[Document | None, list[Problem]]:
@@ -133,7 +134,7 @@ def _workload(document: Document, folder: Path) -> Workload:
 
 
 def _read(source: Source, items: Sequence[Provided]) -> tuple[Document | None, list[Problem]]:
-    text = text_in(source.path, SCORE, f"a service is a folder with a {FILE_NAME}")
+    text = source.text or text_in(source.path, SCORE, f"a service is a folder with a {FILE_NAME}")
     if isinstance(text, Problem):
         return None, [text]
     document, problems = check_text(text, str(source.path), source.path.parent, items)

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS, Option, Verb
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import INIT, VERBS, Option, Verb
 
 FILES = ":files"
 """The answer that leaves the word to the shell's completion of paths."""
@@ -75,12 +75,21 @@ def _whole(typed: Sequence[str]) -> list[str]:
 
 def _all(before: list[str], begun: str, environments: Collection[str], services: Services) -> Iterable[str]:
     if not before:
-        return ["--help"] if begun.startswith("-") else [*environments, "completion"]
+        return ["--help"] if begun.startswith("-") else [*environments, "completion", "init"]
+    if before[0] == "init" and "init" not in environments:
+        return _after_init(before[1:], begun)
     if before[0] not in environments:
         return _SCRIPTS if before == ["completion"] else ()
     if len(before) == 1:
         return ["--help"] if begun.startswith("-") else VERBS
     return _after_verb(before, begun, environments, services) if before[1] in VERBS else ()
+
+
+def _after_init(typed: list[str], begun: str) -> Iterable[str]:
+    words, option = _read(INIT, typed)
+    if option:
+        return [FILES] if option.value.startswith("FILE") else ()
+    return ["--help", *(f"--{name}" for name in INIT.options)] if begun.startswith("-") else () if words else [FILES]
 
 
 def _after_verb(before: list[str], begun: str, environments: Collection[str], services: Services) -> Iterable[str]:

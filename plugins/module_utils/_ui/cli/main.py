@@ -52,6 +52,11 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
             return 0
         for note in line.notes:
             say(note)
+        if line.verb == "init":
+            from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import init
+
+            show(init.run(project, known, line))
+            return 0
         place = EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm"))
         place.check_confirm()
         return _VERBS.get(line.verb, _plain)(place, line)

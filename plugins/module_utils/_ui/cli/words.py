@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, nearest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import seconds_in
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import GROUPS, SECRET, VERBS, Option, Verb
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import GROUPS, INIT, SECRET, VERBS, Option, Verb
 
 _ELSEWHERE = {
     "ssh": "shell",
@@ -35,6 +35,7 @@ _ELSEWHERE = {
 }
 """The words of other tools."""
 _OPTIONS_ELSEWHERE = {"--tags": "--role", "--dry-run": "--check"}
+_ALL = {**VERBS, "init": INIT}
 _UNITS = {"SECONDS": 1, "DAYS": 86400}
 _HELP = ("--help", "-h", "help")
 _EXAMPLES = ("deploy", "status", "logs", "run", "psql", "secret", "verify", "restore", "rollback")
@@ -72,9 +73,13 @@ def read(argv: Sequence[str], environments: Collection[str], services: Callable[
 
 
 def _read(argv: Sequence[str], environment: str, verb: str, environments: Collection[str], shown: str) -> Line:
-    if not argv or environment in _HELP or (environment in environments and verb in ("", *_HELP)):
-        named = [word for word in argv[1:] if word in VERBS]
+    if not argv or environment in _HELP or (environment in {*environments} - {"init"} and verb in ("", *_HELP)):
+        named = [word for word in argv[1:] if word in _ALL]
         return Line(help=_verb_help(named[0], shown) if named else _help(environments, shown))
+    if environment == "init" and (environment not in environments or verb not in VERBS):
+        return _arguments(Line("", "init"), list(argv[1:]))
+    if verb == "init":
+        raise InvalidInput("init takes no environment: ./slipway init FOLDER")
     if environment not in environments:
         if environment in VERBS and verb in _HELP:
             return Line(help=_verb_help(environment, shown))
@@ -89,7 +94,7 @@ def _read(argv: Sequence[str], environment: str, verb: str, environments: Collec
 
 
 def _arguments(line: Line, left: list[str]) -> Line:
-    verb = VERBS[line.verb]
+    verb = _ALL[line.verb]
     flags = {flag: name for name, option in verb.options.items() for flag in (f"--{name}", f"-{option.short}") if flag != "-"}
     while left and left[0] != "--":
         flag, equals, value = left[0].partition("=")
@@ -115,14 +120,14 @@ def _arguments(line: Line, left: list[str]) -> Line:
 
 def _take_option(line: Line, flag: str, name: str, given: str | None, left: list[str]) -> None:
     """Add an option to the line. ``given``: the text after its `=`; without it, the value is taken from ``left``."""
-    option = VERBS[line.verb].options[name]
+    option = _ALL[line.verb].options[name]
     value = _value(flag, option, given, left)
     _check_value(f"--{name}", option, value)
     if line.options.get(name, value) != value and not option.is_list:
         if name in ("signer", "service"):
             raise InvalidInput(f"{line.verb} got --{name} twice: run the command once for each")
         line.notes.append(f"{line.verb} got --{name} twice: `{value}` counts, and `{line.options[name]}` does not")
-    if option.is_list and left and not left[0].startswith("-") and "/" not in left[0]:  # an image may follow
+    if option.is_list and line.environment and left and not left[0].startswith("-") and "/" not in left[0]:  # an image may follow
         raise InvalidInput(f"{flag} takes one word: join its items with commas, as in {flag} a,b")
     line.options[name] = f"{line.options[name]},{value}" if option.is_list and name in line.options else value
 
@@ -157,7 +162,7 @@ def _value(flag: str, option: Option, given: str | None, left: list[str]) -> str
 
 
 def _usage(name: str, environment: str) -> str:
-    verb = VERBS[name]
+    verb = _ALL[name]
     return " ".join(filter(None, ["./slipway", environment, name, "[OPTION...]" if verb.options else "", verb.usage]))
 
 
@@ -172,14 +177,15 @@ def _help(environments: Collection[str], shown: str) -> str:
     examples = [f"  ./slipway {shown} {VERBS[name].examples[0]}" for name in _EXAMPLES]
     notes = ["A single service need not be named. Where an environment has a policy, a change of data asks first, and is recorded."]
     head = ["Usage: ./slipway ENVIRONMENT VERB ...", "", f"Environments: {', '.join(sorted(environments))}"]
+    head += ["", "Begin, without an environment:", *_table([(f"./slipway init {INIT.usage}", INIT.help)])]
     notes += [f"Options of a verb: ./slipway {shown} logs --help", 'Completion with the Tab key: eval "$(./slipway completion bash)", or zsh']
     return "\n".join([*head, *verbs, "", "Examples:", *examples, "", *notes])
 
 
 def _verb_help(name: str, environment: str) -> str:
-    verb = VERBS[name]
+    verb, environment = _ALL[name], environment if name in VERBS else ""
     rows = [((f"-{each.short}, " if each.short else "    ") + f"--{option} {each.value}".strip(), each.help) for option, each in verb.options.items()]
-    examples = [f"  ./slipway {environment} {each}" for each in verb.examples]
+    examples = [f"  ./slipway {environment} ".rstrip() + f" {each}" for each in verb.examples]
     options = ["", "Options:", *_table(rows)] if rows else []
     usages = (
         [f"./slipway {environment} secret {each} [OPTION...] {usage}" for each, usage in SECRET.items()] if name == "secret" else [_usage(name, environment)]

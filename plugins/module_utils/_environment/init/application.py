@@ -1,0 +1,296 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide what each part of an application becomes: a service, a process, a resource, a route or a note."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, compose, connections, dockerfile, images, interpolation, keys, mounts, procfile, recipes, service, variables
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
+
+_FOR_A_SERVER = {
+    images.PROXY: ("the gateway and a route take its place; routes serve no files", "a route with `path` for each location"),
+    images.TOOL: ("is a tool for development, or the platform has one", "--keep {} makes it a service"),
+    images.SERVER: (
+        "the platform has no such resource",
+        "slipway_resources: [{{type: TYPE, outputs: {{host: HOST, port: PORT}}}}] in the inventory, or --keep {}",
+    ),
+    "skipped": ("is skipped", ""),
+}
+
+
+@dataclass(frozen=True)
+class Choices:
+    """The options of the command. Paths count from the folder."""
+
+    name: str = ""
+    files: Sequence[str] = ()
+    dockerfile: str = ""
+    profiles: Sequence[str] = ()
+    keep: Sequence[str] = ()
+    skip: Sequence[str] = ()
+
+
+def describe(project: Project, choices: Choices) -> list[Draft]:
+    files = list(choices.files) or _compose_files(project)
+    found = compose.read(project.folder, files, choices.profiles, project.hidden) if files else compose.Application()
+    for name in (name for name in (*choices.keep, *choices.skip) if name not in found.services):
+        raise InvalidInput(f"there is no service `{name}`; {did_you_mean(name, found.services) or 'leave the option out'}")
+    _learn(project, found)
+    name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
+    groups = _groups(project, found, _kinds(project, found, choices), choices, name)
+    for group in groups:
+        if file := group.draft.source.first("Procfile"):
+            path = joined(group.draft.source.below, file)
+            group.procfile = procfile.read(project.folder.text(path), path)
+            group.serves = group.serves and ("web" in group.procfile or not group.procfile or bool(found.services))
+        service.prepare(group)
+    users = Counter(source for group in groups for source in mounts.named(group.main))
+    for group in groups:
+        _connect(group, len(groups) == 1)
+        service.describe(group, found, users)
+    _share(project, [group.draft for group in groups])
+    _notes(project, found, groups, choices)
+    return [group.draft for group in groups]
+
+
+def _compose_files(project: Project) -> list[str]:
+    """Take the usual files of the folder, or else those of docker/."""
+    return compose.usual(project.folder) or compose.usual(project.folder, "docker")
+
+
+def _learn(project: Project, found: compose.Application) -> None:
+    """Remember each password before any text is carried over."""
+    hidden = project.hidden
+    for name, each in {**found.services, **found.inactive}.items():
+        given = each.get("environment", {}) | each.get("build", {}).get("args", {})
+        for key, value in given.items():
+            hidden.learn(key, value or "")
+        for file in [item["path"] for item in each.get("env_file", []) if name in found.services]:
+            if not MARK.search(file) and project.folder.has(file):
+                given = interpolation.variables(project.folder, file, hidden) | given
+        for value in re.findall(r"--requirepass[ =]['\"]?([^\s'\"]+)", " ".join(listed(each.get("command")))):
+            hidden.learn("REDIS_PASSWORD", value)
+        hidden.public |= {name, *(value for key, value in given.items() if re.search(r"_(?:USER|DB|DATABASE)\Z", key))}
+
+
+def _known(project: Project, each: Data) -> images.Known:
+    """A build that only adds settings to a server or to a proxy counts as that."""
+    if "build" not in each:
+        return images.known(each.get("image", ""))
+    build = each["build"]
+    file = project.folder.first(build["context"], *([build["dockerfile"]] if "dockerfile" in build else building.NAMES))
+    image = dockerfile.read(project.folder.text(file), file, "", {}) if file else dockerfile.Image()
+    known = images.known(image.base)
+    only_passes = known.kind == images.PROXY and each.get("depends_on") and not re.search(r"/html|/www|/srv|--from", image.steps)
+    return known if known.kind == images.RESOURCE or only_passes else images.UNKNOWN
+
+
+def _kinds(project: Project, found: compose.Application, choices: Choices) -> dict[str, str]:
+    """Return the kind of each service: "" for one of the application. Servers are added to the project."""
+    kinds: dict[str, str] = {}
+    for name, each in found.services.items():
+        if name not in choices.skip and not each.keys() & {"image", "build", "provider"}:
+            raise InvalidInput(f"{place(name)}: {name} has neither `image` nor `build`; add one")
+        known = images.UNKNOWN if name in (*choices.keep, *choices.skip) else _known(project, each)
+        kinds[name] = "skipped" if name in choices.skip else images.SERVER if "provider" in each else known.kind
+        if known.kind == images.RESOURCE:
+            project.servers.append(_server(project, name, each, known, found))
+    own = [name for name, kind in kinds.items() if kind in ("", images.BASE)]
+    alone = [] if own else [name for name, kind in kinds.items() if kind == images.PROXY]
+    return kinds | dict.fromkeys([*own, *alone], "")
+
+
+def _hosts(name: str, each: Data) -> set[str]:
+    networks = each["networks"].values() if isinstance(each.get("networks"), dict) else ()
+    aliases = [alias for network in networks for alias in (network or {}).get("aliases", [])]
+    return {name, *aliases, *filter(None, (each.get("container_name"), each.get("hostname")))}
+
+
+def _server(project: Project, name: str, each: Data, known: images.Known, found: compose.Application) -> Server:
+    links = [link.partition(":") for other in found.services.values() for link in other.get("links", [])]
+    hosts = _hosts(name, each) | {alias for target, _, alias in links if target == name and alias}
+    settings, volumes = variables.of(each, found.values), each.get("volumes", [])
+    secrets = tuple(posixpath.basename(value) for key, value in settings.items() if key.endswith("PASSWORD_FILE"))
+    server = Server(name, known.type, hosts, {"type": known.type}, settings, secrets if known.type != "s3" else ())
+    if known.type == "redis" and any(item.get("target", "").endswith("/data") for item in volumes):
+        server.more["class"] = "persistent"
+    scripts = [item for item in volumes if "initdb" in item.get("target", "") and item["type"] == "bind"]
+    files = [file for item in scripts for file in project.folder.files if f"{file}/".startswith(f"{item['source']}/")]
+    created = re.findall(r'(?i)create extension (?:if not exists )?"?([a-z][\w-]*)', " ".join(map(project.folder.glance, files)))
+    if known.type == "postgres" and (names := sorted({known.extension, *map(str.lower, created)} - {""})):
+        server.more["params"] = {"extensions": names}
+    if scripts or "build" in each:
+        why = "a resource runs no script at its start; only its extensions are carried over"
+        project.notes.append(Note(place(name), f"the scripts of {name}", why, "them in metadata.slipway.migrate", True))
+    return server
+
+
+def _build_of(project: Project, each: Data, found: compose.Application, name: str) -> Data | None:
+    """Return how a service is built: also if another service builds its image, or if the image is this folder's."""
+    image = each.get("image", "")
+    others = [other["build"] for other in found.services.values() if image and other.get("image") == image and "build" in other]
+    if "build" in each or others:
+        return dict(each.get("build") or others[0])
+    source = Source(project.folder, ".")
+    names = (name, project.folder.root.name, recipes.module(source).partition(".")[0], recipes.package(source).get("name"))
+    if images.name_of(image) in names and not images.known(image).kind and (source.language or source.first(*building.NAMES)):
+        why = "is named like this application, so the folder is built instead"
+        project.notes.append(Note(place(image), image, why, f"image: {unmarked(image)} in the container"))
+        return {"context": "."}
+    return None
+
+
+def _groups(project: Project, found: compose.Application, kinds: dict[str, str], choices: Choices, name: str) -> list[Group]:
+    by_image: dict[tuple[str, ...], dict[str, Data]] = {}
+    for key, each in found.services.items():
+        if not kinds[key]:
+            build = _build_of(project, each, found, name)
+            each |= {"build": build} if build else {}
+            made = (build["context"], build.get("dockerfile", ""), build.get("target", "")) if build else (each["image"],)
+            by_image.setdefault(made, {})[key] = each
+        elif kinds[key] in _FOR_A_SERVER:
+            why, instead = _FOR_A_SERVER[kinds[key]]
+            project.notes.append(Note(place(key), key, why, instead.format(key), kinds[key] == images.SERVER))
+    _check_images(by_image, choices)
+    members = sorted(by_image.values(), key=lambda each: not any(one.get("ports") for one in each.values()))
+    members = [each for each in members if _has_a_folder(project, each, members)]
+    fronts = [found.services[key] for key, kind in kinds.items() if kind == images.PROXY]
+    groups = [_group(project, each, name if len(members) == 1 else "", choices, fronts) for each in members]
+    return groups or [_whole_folder(project, found, choices, name)]
+
+
+def _check_images(by_image: dict[tuple[str, ...], dict[str, Data]], choices: Choices) -> None:
+    """Refuse an image that could be anything. The only one, with a published port, is the application."""
+    for made, members in by_image.items():
+        name, image = next(iter(members)), made[0]
+        if len(made) > 1:
+            continue
+        try:
+            Reference.familiar(image)
+        except InvalidInput:
+            what = f"needs the variable {found[1]}; set it in .env" if (found := MARK.search(image)) else "is no valid name"
+            raise InvalidInput(f"{place(image)}: the image of {name} {what}") from None
+        is_application = len(by_image) == 1 and any(each.get("ports") for each in members.values())
+        if not is_application and not images.known(image).kind and members.keys().isdisjoint(choices.keep):
+            ways = f"add --keep {name} to run it as a service of its own, or --skip {name} to leave it out"
+            raise InvalidInput(f"{place(image)}: {name} has the unknown image {image}, and no `build`; {ways}")
+
+
+def _has_a_folder(project: Project, members: dict[str, Data], all_: list[dict[str, Data]]) -> bool:
+    def context(each: dict[str, Data]) -> str:
+        return str(next(iter(each.values())).get("build", {}).get("context", ""))
+
+    if not context(members) or next(each for each in all_ if context(each) == context(members)) is members:
+        return True
+    for name, each in members.items():
+        why = "is a second image from the same folder, which has a single score.yaml"
+        watches = not each.get("ports") and context(members) in mounts.named(each)
+        project.notes.append(Note(place(name), name, why, "a score.yaml in another folder, if it must run", not watches))
+    return False
+
+
+def _group(project: Project, members: dict[str, Data], name: str, choices: Choices, fronts: list[Data]) -> Group:
+    def rank(key: str) -> tuple[bool, ...]:
+        each = members[key]
+        return (not each.get("ports"), not each.get("expose"), "migrat" in key, key not in ("web", "app", "api"))
+
+    first = min(members, key=rank)
+    main, below = members[first], members[first].get("build", {}).get("context", "")
+    if below and not project.folder.is_folder(below):
+        raise InvalidInput(f"{place(below)}: the context {unmarked(below)} of {first} is no folder here; correct it")
+    if below and choices.dockerfile and name:
+        main["build"]["dockerfile"] = posixpath.relpath(f"/{choices.dockerfile}", f"/{below}")
+    own = name or label(f"{choices.name}-{first}")
+    draft = Draft(project, own, below or ("." if name else label(first)), Source(project.folder, below))
+    if not below:
+        draft.container["image"], draft.image = main["image"], dockerfile.Image(main["image"])
+    project.peers |= dict.fromkeys(_hosts(first, main), draft)
+    behind = any(first in (front.get("depends_on") or front.get("links") or [first]) for front in fronts)
+    return Group(draft, main, {key: each for key, each in members.items() if key != first}, serves=behind)
+
+
+def _whole_folder(project: Project, found: compose.Application, choices: Choices, name: str) -> Group:
+    """The application is the folder itself. A compose file, if any, has only its servers."""
+    source = Source(project.folder, ".")
+    if not (source.language or choices.dockerfile or source.first("Procfile", *building.NAMES)):
+        more = f", or choose a profile of {', '.join(found.inactive)} by --profile" if found.inactive else ""
+        raise InvalidInput(
+            f"{project.folder.root} has no application that init knows: no service of a compose file, no Dockerfile, no "
+            f"Procfile, and no source in Python, Node, Go, Java or HTML. Add a Dockerfile{more}"
+        )
+    draft = Draft(project, name, ".", source)
+    databases = [each for each in project.servers if each.type in ("postgres", "mysql")]
+    if len({each.type for each in databases}) > 1:  # such a file offers a choice
+        for each in [each for each in databases if each.type == "mysql"]:
+            project.servers.remove(each)
+            draft.note(place(each.name), each.name, "the program gets PostgreSQL", "--skip with that service, for MySQL")
+    build = {"context": ".", **({"dockerfile": choices.dockerfile} if choices.dockerfile else {})}
+    if not found.services:
+        addons = re.search(r'"addons"\s*:\s*\[[^\]]*', source.text("app.json"))
+        project.servers += connections.needed(draft, addons[0] if addons else "")
+    return Group(draft, {"build": build}, serves=True)
+
+
+def _connect(group: Group, alone: bool) -> None:
+    draft, members = group.draft, [group.main, *group.others.values()]
+    needed = [name.partition(":")[0] for each in members for name in (*each.get("depends_on", {}), *each.get("links", []))]
+    for server in draft.project.servers:
+        if alone or server.name in needed:
+            draft.use(server)
+    for name in needed:
+        peer = draft.project.peers.get(name, draft)
+        if peer is not draft and peer.listens:
+            draft.call(peer)
+        elif peer is not draft:
+            draft.note(place(name) or draft.name, f"depends_on {name}", "services start together", "a retry in the program")
+
+
+def _share(project: Project, drafts: Sequence[Draft]) -> None:
+    for server in project.servers:
+        users = [each for each in drafts if each.uses(server)]
+        if len(users) > 1:
+            server.more["id"] = label(f"{project.folder.root.name}-{server.name}", 40)
+        if server.type == "redis" and any("processes" in each.ours for each in users):
+            server.more["class"] = "persistent"  # it holds their queue
+        if users:
+            why = f"becomes a resource of type {server.type}: empty, with the platform's version, settings and login"
+            why = why if server.hosts else f"is a resource of type {server.type}, because the source asks for one"
+            load = f"./slipway local load {users[0].name} --file DUMP brings your data" if server.type == "postgres" else ""
+            project.notes.append(Note(place(server.name) or users[0].name, server.name, why, load))
+        else:
+            line = f"resources.{label(server.name)}: {{type: {server.type}}}"
+            project.notes.append(Note(place(server.name), server.name, "no service names it", line, matters=True))
+
+
+def _notes(project: Project, found: compose.Application, groups: Sequence[Group], choices: Choices) -> None:
+    members = [each for group in groups for each in (group.main, *group.others.values())]
+    for where, key, reason in (*keys.left(found.data, "/"), *keys.left(members)):
+        project.notes.append(Note(where, key, reason.why, reason.instead, reason.matters))
+    for name, each in found.inactive.items():
+        project.notes.append(Note(place(name), name, "its profile is not chosen", f"--profile {each['profiles'][0]}"))
+    for file in [each for each in found.files if ".override." in each and not choices.files]:
+        why = "is merged, as Compose does; it may be meant for development"
+        project.notes.append(Note("", file, why, f"--file {found.files[0]} leaves it out"))
+    unread = [each for each in project.folder.files if each not in found.files]
+    if others := [each for each in unread if re.fullmatch(r".*compose[^/]*(?:/[^/]*)?\.ya?ml", each)]:
+        project.notes.append(Note("", ", ".join(others[:8]), "not read", "--file FILE takes another compose file"))
+    others = [each for each in unread if re.search(r"(?:Docker|Container)file[^/]*\Z", each) and each != "Containerfile"]
+    if others and any(group.draft.files for group in groups):
+        project.notes.append(Note("", ", ".join(others[:8]), "not read", "--dockerfile FILE builds with one of them"))
+    if not any("env_file" in each for each in members) and ".env" in unread:
+        why = "the program does not get its variables"
+        project.notes.append(Note("", ".env", why, "metadata.slipway.envFile: .env, with its passwords under secrets"))

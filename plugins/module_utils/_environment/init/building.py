@@ -1,0 +1,126 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find out how a service's image is made, and set what follows from it: the build, the user and the ports."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Sequence
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, dockerfile, images, passwords, recipes
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
+
+NAMES = ("Containerfile", "Dockerfile", "dockerfile")
+_DEBUGGERS = (2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729)
+
+
+def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
+    """Read the Dockerfile, or write one. ``web``: the command of a Procfile."""
+    folder, build = draft.project.folder, service["build"]
+    named = joined(build["context"], build["dockerfile"]) if "dockerfile" in build else ""
+    file = named or folder.first(build["context"], *NAMES)
+    arguments = _arguments(draft, build.get("args", {}))
+    if file:
+        text, inside = folder.text(file), posixpath.relpath(f"/{file}", f"/{draft.folder}")
+        if leaves(inside):
+            hint = "move it into the context, and name it there"
+            raise InvalidInput(f"{place(build.get('dockerfile'))}: {file} is outside the build's context; {hint}")
+        is_usual = inside == (draft.source.first(*NAMES[:2]) or NAMES[0])
+        settings = {"containerfile": "" if is_usual else inside, "target": build.get("target"), "args": arguments}
+        draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
+    elif "dockerfile_inline" in build:
+        text = build["dockerfile_inline"]
+    else:
+        given = _numbers(draft, service.get("ports") or service.get("expose")) or [(commands.port(web), "")]
+        own = 0 if "PORT" in draft.source.reads else draft.source.port
+        text = recipes.write(draft, given[0][0] or own or recipes.PORT, bool(web or service.get("command")))
+    if not text and not file:
+        why = f"init has no recipe for {draft.source.language or 'its language'}"
+        draft.ask("", "the Containerfile", f"is missing, and {why}", "one that installs the program and starts it")
+        return
+    draft.image = dockerfile.read(text, file or "Containerfile", build.get("target", "") if file else "", arguments)
+    for name, value in draft.image.variables.items():
+        draft.project.hidden.learn(name, value)
+    _check_context(draft, joined(build["context"], ".env"))
+
+
+def _arguments(draft: Draft, given: Data) -> dict[str, str]:
+    found = {}
+    for name, value in given.items():
+        if passwords.is_named(name, value or "?") or draft.project.hidden.are_in(value or ""):
+            why = "is a password, which an argument would leave in the image"
+            draft.ask(place(name), f"build.args.{name}", why, f"RUN --mount=type=secret,id={name} in the Dockerfile")
+        elif value is None or MARK.search(value) or not re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII):
+            draft.ask(place(name), f"build.args.{name}", "has no value", f"metadata.slipway.build.args: {{{name}: VALUE}}")
+        else:
+            found[name] = value
+    return found
+
+
+def _check_context(draft: Draft, file: str) -> None:
+    folder = draft.project.folder
+    if draft.source.first(".env") and not any(name.endswith("ignore") for name in draft.files):
+        by_git = re.search(r"(?m)^[/*]*\.env\*?\s", draft.source.text(".gitignore") + "\n") and draft.source.first(".git")
+        if not by_git and not ignore.ignored(ignore.read(folder.path(draft.source.below)), ".env"):
+            draft.ask("", file, "may get into the image, with its passwords", "the line .env in .dockerignore")
+
+
+def user(draft: Draft, service: Data) -> None:
+    name = service.get("user") or draft.image.user
+    number = draft.image.uid(name) if name else images.known(draft.image.base).user
+    if number and number != 65532:
+        draft.ours["user"] = number
+    elif name and number == 0:
+        draft.note(place(name), "the user root", "is not possible, so the program runs as 65532")
+    elif name and number is None:
+        why = "has no known number, so the program runs as 65532; that matters if only its owner can read a file"
+        draft.note(place(name), f"the user {name}", why, "metadata.slipway.user: NUMBER")
+
+
+def _numbers(draft: Draft, given: Sequence[Data | str] | None) -> list[tuple[int, str]]:
+    """Return the ports in the container, each with its protocol."""
+    found = []
+    for each in listed(list(given or ())):
+        own = each if isinstance(each, dict) else {}
+        text = f"{own.get('published')}:{own.get('target')}/{own.get('protocol', 'tcp')}" if own else str(each)
+        parts = re.fullmatch(r"(?:(?:.*:)?([^:]*):)?([0-9]{1,5})(?:/(tcp|udp))?", text.lower())
+        where = place(own.get("target") or each)
+        if not parts or not 0 < int(parts[2]) < 65536:
+            draft.ask(where, "the port", "is not a single, known number", "service.ports.NAME: {port: NUMBER}")
+        elif int(parts[2]) in _DEBUGGERS and len(given or ()) > 1:
+            draft.note(where, f"port {parts[2]}", "is that of a debugger", "./slipway local kubectl port-forward")
+        else:
+            found.append((int(parts[2]), (parts[3] or "tcp").upper()))
+            draft.published += [parts[1]] if parts[1] else []
+    return list(dict.fromkeys(found))
+
+
+def ports(draft: Draft, service: Data, command: Sequence[str], serves: bool) -> None:
+    """``serves``: it gets requests from outside, whether or not a port is published."""
+    published, exposed = (_numbers(draft, service.get(key)) for key in ("ports", "expose"))
+    draft.routed = serves or any(protocol == "TCP" for _, protocol in published)
+    variable = {**draft.image.variables, **service.get("environment", {})}.get("PORT") or ""
+    said = commands.port(command) or commands.port([f"PORT={variable}"])
+    of_image = _numbers(draft, draft.image.ports) if draft.routed or not service.get("command") else []
+    found = [*published, *exposed] or ([(said, "TCP")] if said and (draft.routed or of_image) else of_image)
+    if not found and draft.routed:
+        told = "PORT" in draft.source.reads or "PORT" in " ".join(command)
+        found = [(images.known(draft.image.base).port or (0 if told else draft.source.port) or recipes.PORT, "TCP")]
+        if not told and found[0][0] == recipes.PORT != draft.source.port:
+            draft.ask("", "the port", f"no file names it, so {recipes.PORT} is a guess", "targetPort: NUMBER in score.yaml")
+    draft.listens = sorted(dict.fromkeys(found), key=lambda each: (each[1] != "TCP", each[0] in (22, 443, 8443)))
+    draft.routed = draft.routed and any(protocol == "TCP" for _, protocol in found)
+    if draft.routed and not variable and ("PORT" in draft.source.reads or "PORT" in " ".join(command)):
+        draft.variables["PORT"] = str(draft.listens[0][0])
+    for port, _ in [each for each in draft.listens[1:] if each in published]:
+        line = f'resources.NAME: {{type: route, params: {{host: "${{resources.dns.host}}", port: {port}, path: /PATH}}}}'
+        draft.note(place(next(iter(service))).partition(":")[0], f"port {port}", "only the first gets a route", line)
+    if draft.listens and draft.listens[0][0] < 1024:
+        why = "only root may open it in some clusters"
+        draft.note(draft.name, f"port {draft.listens[0][0]}", why, "a port from 1024 on, in the program and as targetPort")

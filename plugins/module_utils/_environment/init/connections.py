@@ -1,0 +1,259 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Replace the addresses and logins of servers in variables by the outputs of their resources."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft, Server
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
+
+
+@dataclass(frozen=True)
+class _Kind:
+    """``prefixes``: of the variables that programs usually read. ``drivers``: packages that speak to the server."""
+
+    schemes: str
+    prefixes: str
+    drivers: str
+    addons: str
+
+
+_SQL = "DATABASE DB SQLALCHEMY_DATABASE SPRING_DATASOURCE"
+KINDS = {
+    "postgres": _Kind(
+        "postgres|postgresql|postgis|pgsql|psql",
+        f"{_SQL} POSTGRES POSTGRESQL PG",
+        "psycopg2?|asyncpg|pg|pgx|lib/pq|postgres(ql)?",
+        "postgres",
+    ),
+    "mysql": _Kind("mysql2?|mariadb", f"{_SQL} MYSQL MARIADB", "(py)?mysql(client|2)?|mariadb", "jawsdb|cleardb"),
+    "redis": _Kind("rediss?|valkey", "REDIS VALKEY SPRING_DATA_REDIS", "(io)?redis|rq|sidekiq|bull(mq)?", "redis"),
+    "amqp": _Kind("amqps?|pyamqp", "RABBITMQ RABBIT AMQP CLOUDAMQP SPRING_RABBITMQ", "pika|amqp(lib|091)?", "amqp"),
+    "s3": _Kind("(?!)", "S3 MINIO AWS AWS_S3", "(?!)", "bucketeer"),
+}
+_ROLES = {
+    "host": "HOST|HOSTNAME|SERVER|ADDR|ADDRESS|SERVICE",
+    "port": "PORT",
+    "username": "USER|USERNAME|USER_NAME",
+    "password": "PASSWORD|PASS|PASSWD|PWD|PW",
+    "database": "DB_NAME|DBNAME|NAME|DATABASE|DB",
+    "vhost": "VHOST|VIRTUAL_HOST",
+    "uri": "URL|URI|DSN",
+    "endpoint": "ENDPOINT|ENDPOINT_URL",
+    "region": "REGION|DEFAULT_REGION",
+    "bucket": "BUCKET|BUCKET_NAME|STORAGE_BUCKET_NAME",
+    "access_key_id": "ACCESS_KEY|ACCESS_KEY_ID|ROOT_USER",
+    "secret_key": "SECRET_KEY|SECRET_ACCESS_KEY|ROOT_PASSWORD",
+    "ssl": "SSL",
+    "sslmode": "SSLMODE|SSL_MODE",
+}
+"""The output for each end of a variable's name."""
+_TLS = {"ssl": "true", "sslmode": "verify-full"}
+_KEYWORDS = {"data source": "host", "user id": "username", "uid": "username"}
+_LOCAL = ("localhost", "127.0.0.1", "0.0.0.0", "host.docker.internal", "")
+_URL = re.compile(
+    r"(?P<jdbc>jdbc:|r2dbc:)?(?P<scheme>[a-z][a-z0-9]*)(?P<driver>\+\w+)?://(?:\S*@)?(?P<host>[\w.\ue000\ue001-]*)"
+    r"(?::[\w\ue000\ue001]*)?(?P<path>/[^?\s]*)?(?:\?(?P<query>\S*))?"
+)
+_GO = re.compile(r"\S*@tcp\((?P<host>[\w.-]+)(?::\w+)?\)/[^?]*(?P<query>\?.*)?")
+_OF_THE_LOGIN = re.compile(r"(?i)ssl|tls|user|pass|pwd|token|secret|\ue000")
+
+
+def escaped(text: str) -> str:
+    """Return a text in which Score finds no placeholder."""
+    return re.sub(r"\$(?=[${\ue000])", "$$", text)
+
+
+def role(name: str, prefix: str) -> str:
+    """Return the output that a variable with this prefix stands for, or ""."""
+    end = name.upper().removeprefix(prefix).removeprefix("_") if name.upper().startswith(prefix) else ""
+    return next((output for output, ends in _ROLES.items() if end in ends.split("|")), "")
+
+
+def server_at(draft: Draft, host: str, scheme: str = "") -> Server | None:
+    """A program outside compose finds a server at localhost. Its scheme then tells which."""
+    servers = draft.project.servers
+    typed = [each for each in servers if re.fullmatch(KINDS[each.type].schemes, scheme) and _is_local(host)]
+    return next(iter([*(each for each in servers if host in each.hosts), *typed]), None)
+
+
+def _is_local(host: str) -> bool:
+    return host in _LOCAL or bool(MARK.fullmatch(host))
+
+
+def address(draft: Draft, text: str) -> str:
+    """Return the placeholders for a whole URL or connection string of a server, or ""."""
+    if (found := _URL.fullmatch(text)) and (server := server_at(draft, found["host"], found["scheme"])):
+        return _url(draft, server, found)
+    if (found := _GO.fullmatch(text)) and (server := server_at(draft, found["host"], "mysql")):
+        form = "{username}:{password}@tcp({host}:{port})/{database}"
+        return _formed(draft, server, form) + escaped(found["query"] or "") if server.type == "mysql" else ""
+    found = re.search(r"(?i)(?:\A|[; ])(?:host|server|data source)=([\w.-]+)", text)
+    server = server_at(draft, found[1]) if found else None
+    return _keywords(draft, server, text) if server else ""
+
+
+def _formed(draft: Draft, server: Server, form: str) -> str:
+    return re.sub(r"\{(\w+)\}", lambda found: draft.output(server, found[1]), form)
+
+
+def jdbc(draft: Draft, server: Server) -> str:
+    if server.type == "mysql":
+        return _formed(draft, server, "jdbc:mysql://{host}:{port}/{database}")
+    checked = f"?sslmode=verify-full&sslrootcert={authority(draft, server)}"
+    return _formed(draft, server, "jdbc:postgresql://{host}:{port}/{database}") + checked
+
+
+def authority(draft: Draft, server: Server) -> str:
+    return f"/bindings/{draft.use(server)}/ca.crt"
+
+
+def _url(draft: Draft, server: Server, found: re.Match[str]) -> str:
+    path, query = found["path"] or "", (found["query"] or "").split("&")
+    if server.type == "s3":
+        return draft.output(server, "endpoint") + ("/" + draft.output(server, "bucket") if path.strip("/") else "")
+    if not re.fullmatch(KINDS[server.type].schemes, found["scheme"]):
+        return _formed(draft, server, f"{found['scheme']}://{{host}}:{{port}}")
+    kept = [each for each in query if each and not _OF_THE_LOGIN.search(each) and not draft.project.hidden.are_in(each)]
+    place = "://{username}:{password}@{host}:{port}"
+    if found["jdbc"] == "jdbc:" and server.type in ("postgres", "mysql"):
+        logins = [f"{key}={{{output}}}" for key, output in (("user", "username"), ("password", "password"))]
+        kept += [_formed(draft, server, each) for each in logins if "password=" in found[0] or "@" in found[0]]
+        start = jdbc(draft, server)
+    elif server.type == "redis" and re.fullmatch(r"/[1-9][0-9]?", path):
+        start = _formed(draft, server, f"redis{place}{path}")
+    elif server.type in ("postgres", "mysql") and (found["driver"] or found["jdbc"] or found["scheme"] not in _PLAIN):
+        start = _formed(draft, server, f"{found['jdbc'] or ''}{found['scheme']}{found['driver'] or ''}{place}/{{database}}")
+    else:
+        start = draft.output(server, "uri")
+    has_query = "?" in start or (server.type == "postgres" and start.endswith(".uri}"))
+    return start + "".join(f"{'&' if at or has_query else '?'}{each}" for at, each in enumerate(kept))
+
+
+_PLAIN = ("postgres", "postgresql", "mysql")
+
+
+def _keywords(draft: Draft, server: Server, text: str) -> str:
+    def one(found: re.Match[str]) -> str:
+        key = found[1].lower()
+        output = _KEYWORDS.get(key) or role(key.replace(" ", "_"), "")
+        return f"{found[1]}={_value(draft, server, output) or escaped(found[2])}"
+
+    return re.sub(r"(\w[\w ]*)=([^;]*)" if ";" in text else r"(\w+)=('[^']*'|\S*)", one, text)
+
+
+def _value(draft: Draft, server: Server, output: str, given: str = "") -> str:
+    if server.type == "s3" and output in ("host", "uri", "endpoint"):
+        return draft.output(server, "endpoint")
+    if output == "host" and ":" in given:
+        return _formed(draft, server, "{host}:{port}")
+    if output in _TLS:
+        return _TLS[output] if server.type == "postgres" else ""
+    return draft.output(server, output) if output in TYPES[server.type].outputs else ""
+
+
+def _families(draft: Draft, given: Mapping[str, str]) -> dict[str, Server]:
+    """Return the server for each prefix: by the host in one of its variables, or else by custom."""
+    found: dict[str, Server] = {}
+    elsewhere = set()
+    for name, value in given.items():
+        parts = re.fullmatch(rf"(\w*?)_?(?:{_ROLES['host']}|{_ROLES['endpoint']}|{_ROLES['uri']})", name.upper())
+        url = _URL.fullmatch(value)
+        host = url["host"] if url else value.partition(":")[0]
+        if parts and (server := server_at(draft, host, url["scheme"] if url else "")):
+            found[parts[1]] = server
+        elif parts and not _is_local(host):
+            elsewhere.add(parts[1])
+    servers = sorted(draft.project.servers, key=lambda each: (not draft.uses(each), each not in found.values()))
+    alone = len({each.name for each in draft.project.peers.values()}) < 2
+    for server in servers:
+        usual = KINDS[server.type].prefixes.split() if alone or draft.uses(server) or server in found.values() else []
+        found |= {prefix: server for prefix in usual if prefix not in found and prefix not in elsewhere}
+    return found
+
+
+def replaced(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables that lead to a server, with placeholders."""
+    families, found = _families(draft, given), dict[str, str]()
+    for name, value in given.items():
+        new = address(draft, value)
+        for prefix, server in families.items():
+            output = role(name, prefix)
+            if not new and (output != "uri" or not MARK.sub("", value)) and (prefix or output in ("host", "password")):
+                new = _value(draft, server, output, value)
+        found |= {name: new} if (new := new or _by_value(draft, name, value)) else {}
+    return found
+
+
+def _by_value(draft: Draft, name: str, value: str) -> str:
+    """Recognise a server's password in a variable of any name."""
+    for server in draft.project.servers if value and value not in draft.project.hidden.public else ():
+        logins = [each for key, each in server.settings.items() if re.search("PASS|SECRET", key)]
+        if value in logins and re.search("(?i)DB|DATA|SQL|CACHE|BROKER|QUEUE|STORAGE", name):
+            return draft.output(server, "secret_key" if server.type == "s3" else "password")
+    return ""
+
+
+def complete(draft: Draft, given: Mapping[str, str]) -> None:
+    """Add the variables that the source reads and no file sets: their defaults do not fit a resource."""
+    families = _families(draft, given)
+    for server in filter(draft.uses, draft.project.servers):
+        by_address = _has(draft, server, "uri")
+        wanted = _spring(draft, server) if draft.source.needs("spring-boot|springframework.boot") else {}
+        for prefix in [prefix for prefix, each in families.items() if each is server and prefix]:
+            names = [] if by_address or wanted else sorted(draft.source.reads)
+            wanted_here = {name: _value(draft, server, role(name, prefix)) for name in names if name.startswith(prefix)}
+            draft.variables |= {name: text for name, text in wanted_here.items() if text and name not in given}
+        draft.variables |= {name: text for name, text in wanted.items() if name not in {*given, *draft.variables}}
+        _finish(draft, server)
+
+
+def _has(draft: Draft, server: Server, *outputs: str) -> bool:
+    texts = repr([draft.variables, draft.ours, draft.container])
+    return any(draft.output(server, output) in texts for output in outputs)
+
+
+def _spring(draft: Draft, server: Server) -> dict[str, str]:
+    """Spring Boot reads these without a word in the source."""
+    prefix = KINDS[server.type].prefixes.split()[-1]
+    if server.type in ("postgres", "mysql"):
+        found = {f"SPRING_DATASOURCE_{each.upper()}": draft.output(server, each) for each in ("username", "password")}
+        profiles = [re.search(rf"/application-({KINDS[server.type].schemes})\.", name) for name in draft.source.files]
+        chosen = {"SPRING_PROFILES_ACTIVE": each[1] for each in profiles if each}
+        return {"SPRING_DATASOURCE_URL": jdbc(draft, server), **found, **chosen}
+    outputs = {"redis": ("host", "port", "username", "password"), "amqp": ("host", "port", "username", "password", "vhost")}
+    names = {each: f"{prefix}_{each.upper().replace('VHOST', 'VIRTUAL_HOST')}" for each in outputs.get(server.type, ())}
+    return {name: draft.output(server, each) for each, name in names.items()}
+
+
+def _finish(draft: Draft, server: Server) -> None:
+    name, is_bucket = draft.use(server), server.type == "s3"
+    if not _has(draft, server, "uri", "password", "secret_key"):
+        usual, output = KINDS[server.type].prefixes.split()[0], "secret_key" if is_bucket else "uri"
+        variable, text = f"{usual}_{'SECRET_KEY' if is_bucket else 'URL'}", draft.output(server, output)
+        why = "needs a login, and no variable that the program is known to read has it"
+        draft.variables.setdefault(variable, text)
+        draft.ask("", f"the resource {name}", why, f"let the program read {variable}, or rename that in score.yaml")
+    if server.type == "postgres" and _has(draft, server, "host") and "jdbc:" not in repr(draft.variables):
+        draft.variables |= {"PGSSLMODE": "verify-full", "PGSSLROOTCERT": authority(draft, server)}
+        if draft.source.language in ("Node", ""):
+            draft.variables.setdefault("NODE_EXTRA_CA_CERTS", authority(draft, server))
+    if server.type == "redis" and draft.source.needs("rq"):
+        draft.variables.setdefault("RQ_REDIS_URL", draft.output(server, "uri"))
+
+
+def needed(draft: Draft, addons: str) -> list[Server]:
+    """Without a compose file: the servers for which the source has both a driver and a variable, or an add-on."""
+    found: dict[str, Server] = {}
+    for kind, each in KINDS.items():
+        name = {"redis": "redis", "amqp": "broker", "s3": "bucket"}.get(kind, "db")
+        roles = {role(variable, prefix) for prefix in each.prefixes.split() for variable in draft.source.reads}
+        read = roles & {"uri", "host"} or draft.source.needs("spring-boot|dj.database.url")
+        if (read and draft.source.needs(each.drivers)) or re.compile(each.addons).search(addons):
+            found.setdefault(name, Server(name, kind))
+    return list(found.values())

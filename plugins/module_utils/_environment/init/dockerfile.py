@@ -1,0 +1,120 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read from a Dockerfile how its image runs. Source: https://docs.docker.com/reference/dockerfile/."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import _instructions as instructions
+
+_UNSET = re.compile(r"\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)\}")
+_LONGEST = 4096  # variables that repeat each other would grow without end
+
+
+@dataclass(frozen=True)
+class Image:
+    """A stage. ``steps``: the text of its RUN, COPY and ADD. ``health``: a healthcheck as in a compose file."""
+
+    base: str = ""
+    variables: dict[str, str] = field(default_factory=dict)
+    ports: tuple[str, ...] = ()
+    volumes: tuple[str, ...] = ()
+    user: str = ""
+    workdir: str = "/"
+    entrypoint: tuple[str, ...] = ()
+    command: tuple[str, ...] = ()
+    health: dict[str, object] = field(default_factory=dict)
+    steps: str = ""
+
+    def uid(self, user: str) -> int | None:
+        """Return the number of a user, if the file or the base image tells it."""
+        name = user.partition(":")[0]
+        if re.fullmatch(r"[0-9]{1,9}", name) or name == "root":
+            return 0 if name == "root" else int(name)
+        for step in re.findall(r"\b(?:useradd|adduser|usermod)\b[^&;\n]*", self.steps):
+            if name in step.split() and (number := re.search(r"\s(?:-[a-zA-Z]*u|--uid)[ =]?\"?([0-9]{1,9})\b", step)):
+                return int(number[1])
+        return images.USERS.get(name)
+
+
+def read(text: str, file: str, target: str, arguments: dict[str, str]) -> Image:
+    """Return the stage ``target``, or the last one."""
+    stages: dict[str, Image] = {}
+    name, above = "", dict[str, str]()
+    known = above
+    for each in instructions(text, file):
+        rest = Word(re.sub(r"[\\`][ \t]*\n", "", re.sub(r"(?m)^\s*#.*\n", "", each.rest)), f"{file}:{each.line}")
+        if each.word == "ARG":
+            for key, equals, value in (word.partition("=") for word in _words(_filled(rest, known))):
+                known[key] = arguments.get(key, value if equals else above.get(key, ""))
+        elif each.word == "FROM":
+            base, *more = [word for word in _words(_filled(rest, above)) if not word.startswith("--")] or [""]
+            name, known = more[1].lower() if len(more) == 2 else f"#{each.line}", {}
+            parent = stages.get(base.lower(), Image(base))
+            stages.pop(name, None)
+            stages[name] = parent
+        elif each.word and name:
+            stages[name] = _after(stages[name], each.word, rest, known | stages[name].variables)
+    if not stages:
+        raise InvalidInput(f"{file} has no FROM; begin it with the base image, or remove the file")
+    if target and target.lower() not in stages:
+        hint = did_you_mean(target, [each for each in stages if each[0] != "#"]) or "remove `target`"
+        raise InvalidInput(f"{file} has no stage `{target}`; {hint}")
+    return stages[target.lower() or name]
+
+
+def _after(image: Image, word: str, rest: Word, known: dict[str, str]) -> Image:
+    text = _filled(rest, known)
+    words = tuple(Word(each, rest.where) for each in _list(text) or _words(text))
+    if word == "ENV" and words:
+        pairs = [each.partition("=")[::2] for each in words] if "=" in words[0] else [(words[0], " ".join(words[1:]))]
+        return replace(image, variables=image.variables | {Word(key, rest.where): value for key, value in pairs})
+    if word == "HEALTHCHECK":
+        flags, *test = re.split(r"(?i)(?:\A|\s)CMD\s+", rest, maxsplit=1)
+        times = {key.replace("-", "_"): value for key, value in re.findall(r"--([\w-]+)=(\S+)", flags)}
+        program = [Word("CMD", rest.where), *_program(Word(test[0], rest.where))] if test else ["NONE"]
+        return replace(image, health={**times, "test": program})
+    changed = {
+        "EXPOSE": replace(image, ports=(*image.ports, *words)),
+        "VOLUME": replace(image, volumes=(*image.volumes, *words)),
+        "USER": replace(image, user=Word(text.strip("\"'"), rest.where)),
+        "WORKDIR": replace(image, workdir=joined(image.workdir, "".join(words[:1]))),
+        "ENTRYPOINT": replace(image, entrypoint=_program(rest)),
+        "CMD": replace(image, command=_program(rest)),
+    }
+    return changed.get(word) or replace(image, steps=f"{image.steps}{word} {text}\n"[-APPLICATION.size // 16 :])
+
+
+def _filled(text: str, known: dict[str, str]) -> str:
+    with suppress(dotenv.Mistake):  # such as the shell's own syntax
+        unset = {short or name: "" for short, name in _UNSET.findall(text)}
+        return dotenv.expanded("", text[:_LONGEST], unset | known, ())[:_LONGEST]
+    return text
+
+
+def _words(text: str) -> list[str]:
+    with suppress(ValueError):
+        return shlex.split(text)
+    return text.split()
+
+
+def _list(text: str) -> list[str]:
+    with suppress(ValueError):
+        value = read_json(text, "", APPLICATION) if text.startswith("[") else None
+        return value if isinstance(value, list) and all(isinstance(each, str) for each in value) else []
+    return []
+
+
+def _program(rest: Word) -> tuple[str, ...]:
+    words = [] if rest.replace(" ", "") == "[]" else _list(rest) or ["sh", "-c", rest]
+    return tuple(Word(each, rest.where) for each in words)

@@ -1,0 +1,125 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A service while it is described, and the notes about all that did not get into it."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.dockerfile import Image
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import Passwords
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
+
+Data = dict[str, Any]
+_OURS = ("dns", "web", "env", "login")
+
+
+def label(text: str, most: int = 30) -> str:
+    """Return a name that Kubernetes takes. It leaves room for a second one: `shop-worker`."""
+    name = re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
+    return (name if len(name) > 1 and name[0].isalpha() else f"app-{name}")[:most].strip("-")
+
+
+@dataclass(frozen=True)
+class Note:
+    """``instead``: the line to write. ``matters``: the service may not work without it."""
+
+    where: str
+    what: str
+    why: str
+    instead: str = ""
+    matters: bool = False
+
+
+@dataclass(eq=False)
+class Server:
+    """A service of the compose file that becomes a resource. ``settings``: its variables, to recognise them."""
+
+    name: str
+    type: str
+    hosts: set[str] = field(default_factory=set)
+    more: Data = field(default_factory=dict)
+    settings: dict[str, str] = field(default_factory=dict, repr=False)
+    secrets: tuple[str, ...] = ()
+
+
+@dataclass
+class Project:
+    """All that the services of an application share. ``peers``: each service by its host names."""
+
+    folder: Folder
+    hidden: Passwords = field(default_factory=Passwords)
+    notes: list[Note] = field(default_factory=list)
+    servers: list[Server] = field(default_factory=list)
+    peers: dict[str, Draft] = field(default_factory=dict)
+
+
+@dataclass(eq=False)
+class Draft:
+    """``folder``: that of score.yaml. ``ours``: `metadata.slipway`. ``item``: further keys for the inventory.
+
+    ``listens``: its ports; the first gets the route. ``published``: those on the developer's machine.
+    ``own``: the resource of each secret that people set. ``files``: further ones to write, by path.
+    """
+
+    project: Project = field(repr=False)
+    name: str
+    folder: str
+    source: Source
+    image: Image = field(default_factory=Image)
+    container: Data = field(default_factory=lambda: {"image": "."})
+    variables: dict[str, str] = field(default_factory=dict)
+    annotations: dict[str, str] = field(default_factory=dict)
+    ours: Data = field(default_factory=dict)
+    resources: Data = field(default_factory=dict)
+    item: Data = field(default_factory=dict)
+    listens: list[tuple[int, str]] = field(default_factory=list)
+    published: list[str] = field(default_factory=list)
+    routed: bool = False
+    called: bool = False
+    own: dict[str, str] = field(default_factory=dict)
+    files: dict[str, str] = field(default_factory=dict)
+    _names: dict[tuple[str, str], str] = field(default_factory=dict)
+
+    def note(self, where: str, what: str, why: str, instead: str = "") -> None:
+        self.project.notes.append(Note(where, what, why, instead))
+
+    def ask(self, where: str, what: str, why: str, instead: str = "") -> None:
+        self.project.notes.append(Note(where or self.name, what, why, instead, matters=True))
+
+    def resource(self, wanted: str, declaration: Data) -> str:
+        """Declare a resource once, and return its name."""
+        key = (wanted, declaration["type"])
+        if key not in self._names:
+            name = label(wanted, 60 if declaration["type"] == "secret" else 20)
+            free = (f"{name}-{number}" if number > 1 else name for number in range(1, len(self.resources) + 3))
+            self._names[key] = next(each for each in free if each not in (*self.resources, *_OURS))
+            self.resources[self._names[key]] = declaration
+        return self._names[key]
+
+    def output(self, server: Server, output: str) -> str:
+        return f"${{resources.{self.use(server)}.{output}}}"
+
+    def use(self, server: Server) -> str:
+        server.more["type"] = server.type  # the same object for all services, which may come to share it
+        return self.resource(server.name, server.more)
+
+    def uses(self, server: Server) -> bool:
+        return (server.name, server.type) in self._names
+
+    def secret(self, name: str) -> str:
+        """Return the placeholder of a secret that people set."""
+        self.own[name] = self.resource(name, {"type": "secret", "class": "own"})
+        return f"${{resources.{self.own[name]}.value}}"
+
+    def call(self, peer: Draft, port: int = 0) -> str:
+        """Return the host of a service, or of this one."""
+        peer.called = True
+        if (port or not peer.listens) and (port or 80, "TCP") not in peer.listens:
+            peer.listens.append((port or 80, "TCP"))
+        if peer is self:
+            return self.name
+        return f"${{resources.{self.resource(peer.name, {'type': 'service', 'params': {'workload': peer.name}})}.host}}"

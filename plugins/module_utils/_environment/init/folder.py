@@ -1,0 +1,105 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the folder of an application: within the limits, and nothing outside it. Paths count from the folder."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cached_property
+from itertools import islice
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import text_in
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem, refuse
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, SOURCE_FILES, Unreadable, read_text
+
+_FOREIGN = ("node_modules", "vendor", "venv", "target", "__pycache__", "test", "tests", "spec", "docs", "examples")
+
+
+class Word(str):
+    """A key or value, and its place as `file:line`. It keeps the place when files are merged."""
+
+    where: str
+
+    def __new__(cls, text: str, where: str = "") -> Word:
+        word = super().__new__(cls, text)
+        word.where = where
+        return word
+
+
+def place(text: object) -> str:
+    return text.where if isinstance(text, Word) else ""
+
+
+def joined(*parts: str) -> str:
+    return posixpath.normpath(posixpath.join(*parts))
+
+
+def leaves(path: str) -> bool:
+    return posixpath.normpath(path).split("/")[0] in ("", "..", "~")
+
+
+@dataclass(frozen=True)
+class Folder:
+    """``root`` has no links in it."""
+
+    root: Path
+
+    def path(self, name: str) -> Path:
+        """Raise ``InvalidInput`` if the name, or a link on its way, leaves the folder."""
+        if "\0" in name or leaves(name):
+            raise InvalidInput(f"{name} is outside {self.root}; run init on a folder that contains it")
+        found = Path(os.path.realpath(self.root / name))
+        if not found.is_relative_to(self.root):
+            raise InvalidInput(f"{name} is a link that leaves {self.root}; replace the link with a copy")
+        return found
+
+    def has(self, name: str) -> bool:
+        return os.path.lexists(self.path(name)) or os.path.lexists(self.root / name)
+
+    def is_file(self, name: str) -> bool:
+        return os.path.isfile(self.path(name))  # noqa: PTH113 - also takes a name that is too long
+
+    def is_folder(self, name: str) -> bool:
+        return os.path.isdir(self.path(name))  # noqa: PTH112 - the same
+
+    def first(self, below: str, *names: str) -> str:
+        """Return the path of the first of these that exists, or ""."""
+        return next((path for name in names if self.has(path := joined(below, name))), "")
+
+    def text(self, name: str) -> str:
+        if self.has(name) and not self.is_file(name):  # a pipe would never end
+            raise InvalidInput(f"{name} is not a regular file; remove it, or put the file there")
+        found = text_in(self.path(name), APPLICATION)
+        if isinstance(found, Problem):
+            raise refuse([replace(found, file=name)])
+        return found
+
+    def glance(self, name: str) -> str:
+        """Return the text of a file that only gives hints; "" if it can't be read."""
+        with suppress(OSError, Unreadable):
+            return read_text(self.path(name), APPLICATION, "replace") if self.is_file(name) else ""
+        return ""
+
+    @cached_property
+    def files(self) -> list[str]:
+        """The application's own files, upper folders first. Links, hidden folders and tests are left out."""
+        return list(islice(self._walk(), SOURCE_FILES.most))
+
+    def below(self, folder: str) -> list[str]:
+        return [name for name in self.files if folder == "." or name.startswith(f"{folder}/")]
+
+    def _walk(self) -> Iterator[str]:
+        waiting = ["."]
+        for folder in waiting:
+            with suppress(OSError), os.scandir(self.root / folder) as entries:
+                for entry in sorted(entries, key=lambda each: each.name):
+                    if entry.is_file(follow_symlinks=False):
+                        yield joined(folder, entry.name)
+                    elif entry.is_dir(follow_symlinks=False) and entry.name[0] != "." and entry.name not in _FOREIGN:
+                        waiting.append(joined(folder, entry.name))

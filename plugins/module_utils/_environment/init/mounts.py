@@ -1,0 +1,137 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carry over volumes, files and writable paths."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import Counter
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import FILE_BYTES
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import OF_THE_SYSTEM
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, passwords, running
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
+
+_PASSING = re.compile(r"(?:.*/)?(?:[._]?(?:logs?|caches?|te?mp|pids|run)|var/(?:log|cache|run)/.*)")
+_OF_PACKAGES = re.compile(r"(?:.*/)?(?:node_modules|\.?venv|vendor|bundle|\.next|\.m2|\.gradle|target|site-packages)")
+_OF_FRAMEWORKS = {"rails": ("tmp", "log"), "next": (".next/cache",), "laravel/framework": ("storage/logs",)}
+_SIZE = "100Mi"
+
+
+def writable(draft: Draft, path: str, size: str = "") -> None:
+    path = joined(draft.image.workdir, path)
+    is_system = path == "/" or any(f"{path}/".startswith(f"{each}/") for each in (*OF_THE_SYSTEM, "/bindings"))
+    if is_system or MARK.search(path):
+        draft.note(place(path) or draft.name, path, "can't be made writable")
+    elif (path != "/tmp" or size) and path not in draft.container.get("volumes", {}):
+        draft.ours.setdefault("writable", {}).setdefault(path, size or _SIZE)
+
+
+def named(service: Data) -> set[str]:
+    return {each["source"] for each in service.get("volumes", []) if each.get("source")}
+
+
+def describe(draft: Draft, service: Data, top: Data, users: Counter[str], pods: Counter[str]) -> None:
+    """``users``, ``pods``: how many services and how many pods mount each volume."""
+    for each in service.get("tmpfs", []):
+        options = re.search(r"size=(\w+)", each)
+        writable(draft, each.partition(":")[0], running.size(options[1]) if options else "")
+    for each in service.get("volumes", []):
+        _volume(draft, each, users[each.get("source")] > 1, pods[each.get("source")] > 1)
+    for each in service.get("configs", []):
+        _config(draft, each, top.get("configs", {}).get(each.get("source"), {}))
+    for each in filter(lambda each: "source" in each, service.get("secrets", [])):
+        server = next((server for server in draft.project.servers if each["source"] in server.secrets), None)
+        content = draft.output(server, "password") if server else draft.secret(each["source"])
+        _file(draft, joined("/run/secrets", each.get("target", each["source"])), {"content": content}, each)
+
+
+def of_image(draft: Draft, service: Data) -> None:
+    """Add the folders that the Dockerfile, its base or the framework show to be written to."""
+    taken = {joined("/", each.get("target", "")) for each in service.get("volumes", [])}
+    for path in [each for each in draft.image.volumes if joined("/", each) not in taken]:
+        if _PASSING.fullmatch(joined(path)):
+            writable(draft, path)
+        else:
+            _keep(draft, posixpath.basename(joined(path)), joined("/", path), {}, {})
+    made = " ".join(re.findall(r"\bmkdir ([^&;\n]*)", draft.image.steps)).split()
+    found = [each for each in made if each.startswith("/") and _PASSING.fullmatch(each)]
+    base = images.known(draft.image.base)
+    found += base.writable if base.kind != images.BASE or "apache" in draft.image.base else ()
+    if base.kind != images.PROXY:
+        found += [path for name, paths in _OF_FRAMEWORKS.items() if draft.source.needs(f"{name}(?=[\"'])") for path in paths]
+    for path in found:
+        writable(draft, path)
+
+
+def check_sqlite(draft: Draft) -> None:
+    stores = any(each["type"] in ("postgres", "mysql", "volume") for each in draft.resources.values())
+    if not stores and "sqlite" in repr(draft.variables).lower() + draft.source.packages:
+        line = 'volumes: {/data: {source: "${resources.data}"}} and resources.data: {type: volume}'
+        draft.ask("", "SQLite", "needs a volume for its file, if the program uses it", line)
+
+
+def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
+    source, target, where = item.get("source", ""), joined("/", item.get("target", "")), place(item.get("target"))
+    more = {"class": "shared"} if several or shared else {}
+    if MARK.search(source + target) or target == "/" or item["type"] not in ("bind", "volume", "tmpfs"):
+        draft.ask(where, "the volume", "has no known source and target", 'volumes: {/PATH: {source: "${resources.NAME}"}}')
+    elif _OF_PACKAGES.fullmatch(target):
+        draft.note(where, target, "a volume would hide the packages of the image")
+    elif item["type"] == "bind" and leaves(source):
+        draft.ask(where, target, "is outside the folder, and a pod shares nothing with its node", "COPY in the Containerfile")
+    elif item["type"] == "bind" and draft.project.folder.is_file(source):
+        _config(draft, item, {"file": source})
+    elif item["type"] == "tmpfs" or _PASSING.fullmatch(target):
+        writable(draft, target, running.size(item.get("tmpfs", {}).get("size")))
+    elif item["type"] == "bind" and not _is_data(draft, source, item):
+        tell = draft.note if draft.source.below and "COPY . " in re.sub(r"--\S+ ", "", draft.image.steps) else draft.ask
+        tell(where, target, "a pod mounts no folder of your project", f"COPY {source} {target} in the Containerfile")
+    else:
+        name = posixpath.basename(source or target)
+        _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
+        if draft.source.below and any(f"{joined(draft.image.workdir, each)}/".startswith(f"{target}/") for each in draft.source.files):
+            draft.note(where, target, "the volume starts empty, and hides the image's files there")
+
+
+def _is_data(draft: Draft, source: str, item: Data) -> bool:
+    """A folder of the project holds data if it is empty, or is named so."""
+    files = [each for each in draft.project.folder.below(source) if not posixpath.basename(each).startswith(".")]
+    is_named = re.fullmatch(r"[._]?(?:.*[_-])?(?:data|uploads|media|storage)", posixpath.basename(source))
+    is_empty = not files and not (draft.project.folder.is_folder(source) and any(draft.project.folder.path(source).glob("[!.]*")))
+    is_file = re.search(r"\w\.\w+\Z", source) and not draft.project.folder.has(source)
+    return item.get("read_only", "").lower() != "true" and bool(is_named or is_empty) and not is_file
+
+
+def _keep(draft: Draft, name: str, target: str, item: Data, more: Data) -> None:
+    mount: Data = {"source": f"${{resources.{draft.resource(name, {'type': 'volume', **more})}}}"}
+    mount |= {"readOnly": True} if item.get("read_only", "").lower() == "true" else {}
+    mount |= {"path": path} if (path := item.get("volume", {}).get("subpath")) else {}
+    draft.container.setdefault("volumes", {})[target] = mount
+
+
+def _config(draft: Draft, item: Data, given: Data) -> None:
+    target, folder = joined("/", item.get("target") or item.get("source", "")), draft.project.folder
+    where, file = place(item.get("target") or item.get("source")), given.get("file", "")
+    there = file and not leaves(file) and folder.is_file(file)
+    inside = posixpath.relpath(f"/{file}", f"/{draft.folder}")
+    text = folder.glance(file) if there else given.get("content", "")
+    if draft.project.hidden.are_in(text) or any(map(passwords.is_named, MARK.findall(text))):
+        why = "has a password, and manifests show the content of files"
+        draft.note(where, target, why, "its whole content as the value of the secret")
+        _file(draft, target, {"content": draft.secret(posixpath.basename(target))}, item)
+    elif there and not leaves(inside) and folder.path(file).stat().st_size < FILE_BYTES.most // 4:
+        _file(draft, target, {"source": inside, **({"noExpand": True} if "$" in text or not text else {})}, item)
+    elif text and not file and not MARK.search(text):
+        _file(draft, target, {"content": text, "noExpand": True}, item)
+    else:
+        why = "its content is unknown, large, or outside the service's folder"
+        draft.ask(where, target, why, f"files: {{{target}: {{source: FILE}}}}, or COPY in the Containerfile")
+
+
+def _file(draft: Draft, target: str, details: Data, item: Data) -> None:
+    mode = re.fullmatch(r"0o?([0-7]{3})", item.get("mode", ""))
+    draft.container.setdefault("files", {})[target] = details | ({"mode": f"0{mode[1]}"} if mode else {})

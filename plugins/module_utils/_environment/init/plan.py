@@ -1,0 +1,127 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which files ``init`` writes, check them as the first run will, and write them."""
+
+from __future__ import annotations
+
+import os
+import re
+import stat
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import refuse
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs, service_info
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import unmarked
+
+
+@dataclass(frozen=True)
+class Plan:
+    """``new``: texts by path, in the order in which to write them. ``kept``: files that exist.
+
+    ``edit``: the inventory's file and its new text. ``by_hand``: the items that could not be added to it.
+    ``secrets``: service and name of each that people must set.
+    """
+
+    new: dict[Path, str]
+    kept: list[Path]
+    items: list[Data]
+    edit: tuple[Path, str] | None
+    by_hand: list[Data]
+    secrets: list[tuple[str, str]]
+    notes: list[Note]
+
+
+def make(project_dir: Path, environment: Path | None, named: Path, choices: Choices) -> Plan:
+    """Raise ``InvalidInput`` if anything is wrong. ``environment``: the inventory that gets the services."""
+    if not os.path.isdir(named):  # noqa: PTH112 - also takes a name that is too long
+        raise InvalidInput(f"{named} is no folder; name the one with the compose file, Dockerfile, Procfile or source")
+    if choices.name and label(choices.name) != choices.name:
+        raise InvalidInput(f"--name takes 2 to 30 of a-z, 0-9 and -, and a letter first, such as {label(choices.name)}")
+    project = Project(Folder(named.resolve()))
+    drafts, folder = application.describe(project, choices), project.folder
+    fresh = [each for each in drafts if not folder.has(joined(each.folder, FILE_NAME))]
+    texts = {each.folder: score_text.text(each) for each in drafts}
+    same = [each for each in drafts if each in fresh or folder.text(joined(each.folder, FILE_NAME)) == texts[each.folder]]
+    items = [_item(project_dir, each, each in same) for each in drafts]
+    new = {folder.path(name): text for each in fresh for name, text in each.files.items()}
+    new |= {folder.path(joined(each.folder, FILE_NAME)): texts[each.folder] for each in fresh}
+    _check(project_dir, items, new)
+    listing = inventory.find(environment) if environment else None
+    missing = [each for each in items if not _is_listed(project_dir, listing.items if listing else [], each)]
+    text = inventory.added(listing, missing) if listing and missing else ""
+    return Plan(
+        new,
+        [folder.path(joined(each.folder, FILE_NAME)) for each in drafts if each not in fresh],
+        missing,
+        (listing.path, text) if listing and text else None,
+        [] if text else missing,
+        [(each.name, name if name in score_text.secrets(each) else each.own[name]) for each in same for name in each.own],
+        [_shown(project, each) for each in dict.fromkeys(project.notes)] if same else [],
+    )
+
+
+def _shown(project: Project, note: Note) -> Note:
+    """A note names keys, paths and hosts. Should a password be a part of one, it is not shown either."""
+    what, instead = (unmarked(project.hidden.pattern().sub("...", each)) for each in (note.what, note.instead))
+    return replace(note, what=what, instead=instead)
+
+
+def _item(project_dir: Path, draft: Draft, is_ours: bool) -> Data:
+    path, name = draft.project.folder.path(draft.folder), draft.name
+    if not is_ours:
+        file = joined(draft.folder, FILE_NAME)
+        document, problems = parse(draft.project.folder.text(file), file)
+        if problems or not document:
+            raise refuse(problems)
+        metadata = document.data.get("metadata") if isinstance(document.data, dict) else None
+        name = str(metadata.get("name")) if isinstance(metadata, dict) else name
+    near = path.is_relative_to(project_dir.resolve().parent) and project_dir.resolve().parent.parent.name
+    source = os.path.relpath(path, project_dir.resolve()) if near or path.is_relative_to(project_dir.resolve()) else str(path)
+    if re.search(r"\{[{%#]|\A~|\.ya?ml\Z", source):
+        raise InvalidInput(f"an inventory would take {source} for a template, a home or a file; rename the folder")
+    return {"name": name, "source": source, **draft.item}
+
+
+def _check(project_dir: Path, items: Sequence[Data], new: dict[Path, str]) -> None:
+    try:
+        texts = {inputs.score_file(each["source"], project_dir): None for each in items}
+        unwritten = {path: new[path.resolve()] for path in texts if path.resolve() in new}
+        service_info.gather(items, "check", "localhost", project_dir, unwritten=unwritten)
+    except InvalidInput as error:
+        hint = "Change that part of the application, or leave its service out with --skip"
+        raise InvalidInput(f"nothing is written, because the first check would refuse it: {error.message}\n{hint}") from None
+
+
+def _is_listed(project_dir: Path, listed: Sequence[Data], item: Data) -> bool:
+    def file(each: Data) -> str:
+        return os.path.realpath(inputs.score_file(str(each.get("source")), project_dir))
+
+    if any(file(each) == file(item) for each in listed):
+        return True
+    for other in (each for each in listed if each.get("name") == item["name"]):
+        if "{{" not in str(other.get("source")):
+            raise InvalidInput(f"the inventory has another service {item['name']}, in {other.get('source')}; add --name NAME")
+        return True
+    return False
+
+
+def apply(plan: Plan) -> None:
+    """The inventory comes last, and score.yaml after its Containerfile. So a repeated run completes a broken one."""
+    try:
+        for path, text in plan.new.items():
+            path.parent.mkdir(exist_ok=True)
+            files.write(path, text, 0o644)
+        if plan.edit:
+            files.write(*plan.edit, stat.S_IMODE(plan.edit[0].stat().st_mode))
+    except OSError as error:
+        raise CommandFailed(f"{error.filename} can't be written: {error.strerror}; remove the cause, and repeat") from None

@@ -1,0 +1,239 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Write a Containerfile for a folder that has none: one recipe for each language."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+import re
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
+
+VERSIONS = {"Python": ("3.11", "3.12", "3.13", "3.14"), "Node": ("22", "24"), "Go": ("1.26",), "Java": ("21", "25")}
+"""The versions that get security fixes. An application keeps the one that it names; any other gets the last."""
+_IMAGES = {
+    "python": "docker.io/library/python:{}-slim",
+    "node": "docker.io/library/node:{}-slim",
+    "go": "docker.io/library/golang:{}",
+    "small": "docker.io/library/alpine:3.23",
+    "maven": "docker.io/library/maven:3.9-eclipse-temurin-{}",
+    "gradle": "docker.io/library/gradle:9-jdk{}",
+    "jdk": "docker.io/library/eclipse-temurin:{}-jdk",
+    "jre": "docker.io/library/eclipse-temurin:{}-jre",
+    "nginx": "docker.io/nginxinc/nginx-unprivileged:1.30-alpine",
+}
+_EXPORTS = {
+    "uv.lock": ("'uv<1'", "uv export --frozen --no-dev --no-emit-project"),
+    "poetry.lock": ("'poetry<3' 'poetry-plugin-export<2'", "poetry export"),
+    "Pipfile.lock": ("'pipenv<2028'", "pipenv requirements --hash"),
+}
+PORT = 8080
+_PIP = "RUN --mount=type=secret,id=pip,target=/etc/pip.conf pip install --no-cache-dir"
+_IGNORED = "**/.env\n**/.env.*\n.git\n.venv\nvenv\n**/__pycache__\n**/node_modules\n"
+_UNLOCKED = "has no lock file, so each build may get other packages"
+
+
+@dataclass
+class _Recipe:
+    """``start``: the program. ``serves``: the base image brings it, with its user and its port."""
+
+    lines: list[str]
+    start: list[str] = field(default_factory=list)
+    serves: bool = False
+
+
+def write(draft: Draft, port: int, has_command: bool) -> str:
+    """Add the files to the draft, and return the Containerfile; "" if the language has no recipe."""
+    if draft.source.language not in _RECIPES:
+        return ""
+    recipe = _RECIPES[draft.source.language](draft, port)
+    lines = ["# Written by `./slipway init`, and yours from now on.", *recipe.lines]
+    if not recipe.serves:
+        lines += [f"ENV HOME=/tmp PORT={port}", "USER 65532:65532", f"EXPOSE {port}"]
+    if recipe.start and not has_command:
+        lines.append(f"CMD {json.dumps(recipe.start)}")
+    elif not recipe.serves and not has_command:
+        draft.ask("", "the program", "init can't tell how it starts", 'CMD ["PROGRAM", "ARGUMENT"] in the Containerfile')
+    if not draft.source.first(".containerignore", ".dockerignore"):
+        draft.files[joined(draft.folder, ".containerignore")] = _IGNORED
+    text = draft.files[joined(draft.folder, "Containerfile")] = "\n".join(lines) + "\n"
+    return text
+
+
+def _version(draft: Draft, named: str, pattern: str) -> str:
+    """``named``: the text in which the application names its version."""
+    language, found = draft.source.language, re.compile(pattern).search(named)
+    if not found or found[1] in VERSIONS[language]:
+        return found[1] if found else VERSIONS[language][-1]
+    newer = [each for each in VERSIONS[language] if _numbers(each) > _numbers(found[1])]
+    if newer:
+        why = f"gets no security fixes, or has a successor, so the image has {newer[0]}"
+        draft.note(draft.folder, f"{language} {found[1]}", why, "another version after FROM in the Containerfile")
+    return newer[0] if newer else found[1]
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(each) for each in version.split(".")]
+
+
+def _python(draft: Draft, port: int) -> _Recipe:
+    source = draft.source
+    named = source.text(source.first(".python-version", "runtime.txt", "Pipfile"))
+    base = _IMAGES["python"].format(_version(draft, named, r"(?:\A|python-|python_version = \")(3\.[0-9]{1,2})"))
+    lines = [f"FROM {base}", "WORKDIR /app"]
+    if lock := source.first(*_EXPORTS):
+        tool, export = _EXPORTS[lock]
+        before = [f"FROM {base} AS lock", f"{_PIP} {tool}", "WORKDIR /app", "COPY . .", f"RUN {export} > /requirements.txt"]
+        lines = [*before, "", *lines, "COPY --from=lock /requirements.txt /", f"{_PIP} -r /requirements.txt", "COPY . ."]
+    elif lock := source.first("requirements.lock", "requirements.txt"):
+        text = source.text(lock)
+        lines += ["COPY . ." if re.search(r"(?m)^(?:-[rce]|\.)", text) else f"COPY {lock} .", f"{_PIP} -r {lock}"]
+        lines += [] if "COPY . ." in lines else ["COPY . ."]
+        if any("==" not in line and "@" not in line for line in re.findall(r"(?m)^\w.*", text)):
+            draft.ask("", lock, "leaves versions open, so each build may get others", f"pip freeze > {lock}")
+    else:
+        lines += ["COPY . .", *([f"{_PIP} ."] if source.first("pyproject.toml") else [])]
+        if source.first("pyproject.toml", "Pipfile"):
+            draft.ask("", "the folder", _UNLOCKED, "run `uv lock` or `pipenv lock`, remove the Containerfile and repeat init")
+    if source.needs("psycopg2(?!-binary)|mysqlclient|uwsgi"):
+        lines = [line.replace("-slim", "") for line in lines]  # these are compiled
+    lines.append("ENV PYTHONUNBUFFERED=1 PYTHONPATH=/app" + (":/app/src" if source.first("src") else ""))
+    if source.first("manage.py") and source.needs("whitenoise"):
+        lines.append("RUN SECRET_KEY=build python manage.py collectstatic --noinput")
+    return _Recipe(lines, _python_start(source, port))
+
+
+def _python_start(source: Source, port: int) -> list[str]:
+    made = re.compile(r"(?m)^(\w+)(?:: \w+)? = (?:\w+\.)?(get_wsgi_application|Flask|create_app|FastAPI|Starlette)\(")
+    found = [(name, each) for name, text in source.code.items() if name.endswith(".py") and (each := made.search(text))]
+    for name, each in found[:1]:
+        module = f"{name.removeprefix('src/').removesuffix('.py').removesuffix('/__init__').replace('/', '.')}:{each[1]}"
+        if each[2] in ("FastAPI", "Starlette"):
+            return ["uvicorn", module, "--host=0.0.0.0", f"--port={port}", "--forwarded-allow-ips=*"]
+        if source.needs("gunicorn"):
+            return ["gunicorn", f"--bind=:{port}", "--forwarded-allow-ips=*", module]
+        if source.needs("waitress"):
+            return ["waitress-serve", f"--port={port}", module]
+        if each[2] != "get_wsgi_application":
+            return ["flask", f"--app={module}", "run", "--no-debug", "--host=0.0.0.0", f"--port={port}"]
+        return ["python", "manage.py", "runserver", "--noreload", f"0.0.0.0:{port}"]
+    return ["python", main] if (main := source.first("main.py", "app.py", "server.py")) else []
+
+
+def package(source: Source) -> dict[str, Any]:
+    with suppress(ValueError):
+        found = read_json(source.text("package.json"), "", APPLICATION)
+        return found if isinstance(found, dict) else {}
+    return {}
+
+
+def scripts(source: Source) -> dict[str, str]:
+    found = package(source).get("scripts")
+    return {name: text for name, text in found.items() if isinstance(text, str)} if isinstance(found, dict) else {}
+
+
+def _node(draft: Draft, port: int) -> _Recipe:
+    source, own = draft.source, scripts(draft.source)
+    named = source.text(source.first(".nvmrc", ".node-version")) or str(package(source).get("engines", ""))
+    base = _IMAGES["node"].format(_version(draft, named, r"(?:\Av?|'node': '[~^]?)([0-9]{2})\b"))
+    immutable = "--immutable" if source.first(".yarnrc.yml") else "--frozen-lockfile"
+    tool, install = {
+        "pnpm-lock.yaml": ("pnpm", "corepack enable && pnpm install --frozen-lockfile"),
+        "yarn.lock": ("yarn", f"corepack enable && yarn install {immutable}"),
+        "": ("npm", "npm install"),
+    }.get(source.first("package-lock.json", "npm-shrinkwrap.json", "pnpm-lock.yaml", "yarn.lock"), ("npm", "npm ci"))
+    if install == "npm install":
+        draft.ask("", "package.json", _UNLOCKED, "run `npm install`, commit its lock file, and write `RUN npm ci`")
+    # An installation may run the package's own scripts, which need the source.
+    plain = tool == "npm" and not own.keys() & {"postinstall", "prepare"} and "workspaces" not in package(source)
+    plain = plain and not source.first("npm-shrinkwrap.json", ".npmrc", "prisma") and '"file:' not in source.packages
+    install += " --omit=dev" if plain and "build" not in own else ""
+    lines = ["WORKDIR /app", *(["COPY package*.json ./", f"RUN {install}", "COPY . ."] if plain else ["COPY . .", f"RUN {install}"])]
+    lines += [f"RUN {tool} run build"] if "build" in own else []
+    start = own.get("start", "")
+    if "build" in own and source.needs("vite|react-scripts|astro") and re.fullmatch(r"(?:(?:vite|react-scripts|astro).*)?", start):
+        built = f"COPY --from=build /app/{'build' if source.needs('react-scripts') else 'dist'}"
+        return _nginx([f"FROM {base} AS build", *lines, ""], built)
+    lines = [f"FROM {base}", *lines, "ENV NODE_ENV=production PATH=/app/node_modules/.bin:$PATH"]
+    return _Recipe(lines, _node_start(draft, own))
+
+
+def _node_start(draft: Draft, own: Mapping[str, str]) -> list[str]:
+    start = own.get("start:prod") or own.get("start", "")
+    if start and ("prestart" in own or commands.has_password(draft, [start]) or re.search(r"['\"\n]", start)):
+        return ["npm", "start"]
+    main = draft.source.first("server.js", "index.js", "app.js", "main.js", "server.mjs", "index.mjs")
+    return commands.of_line(start, "") if start else ["node", main] if main else []
+
+
+def _go(draft: Draft, _port: int) -> _Recipe:
+    source = draft.source
+    version = _version(draft, source.text("go.mod"), r"(?m)^go (1\.[0-9]{1,3})")
+    folders = [posixpath.dirname(name) for name, text in source.code.items() if re.search(r"(?m)^package main\b", text)]
+    mains = list(dict.fromkeys(each for each in folders if re.fullmatch(r"(?:cmd(?:/[\w-]+)?)?", each)))
+    mains.sort(key=lambda each: (each != "", posixpath.basename(each) not in ("server", "web", "api", draft.name)))
+    if "require" in source.text("go.mod") and not source.first("go.sum"):
+        draft.ask("", "go.mod", "has no go.sum, without which Go does not build", "run `go mod tidy`, and commit go.sum")
+    packages = " ".join(f"./{each}".rstrip("/") for each in mains) or "./..."
+    lines = [f"FROM {_IMAGES['go'].format(version)} AS build", "WORKDIR /src"]
+    lines += [] if source.first("vendor") or "=> ." in source.text("go.mod") else ["COPY go.* ./", "RUN go mod download"]
+    lines += ["COPY . .", f"RUN CGO_ENABLED=0 go build -trimpath -tags timetzdata -o /out/ {packages}", ""]
+    lines += [f"FROM {_IMAGES['small']}", "WORKDIR /app", "COPY --from=build /out/ bin/"]
+    assets = ("templates", "views", "static", "public", "assets", "migrations")
+    lines += [*(f"COPY {each} {each}" for each in assets if source.first(each)), "ENV PATH=/app/bin:$PATH"]
+    return _Recipe(lines, [posixpath.basename(mains[0]) or module(source)] if mains else [])
+
+
+def module(source: Source) -> str:
+    """Return the name that Go gives to the program of a module."""
+    found = re.search(r"(?m)^module \"?(?:\S*/)??([\w.-]+)(?:/v[0-9]+)?\"?(?=\s|\Z)", source.text("go.mod"))
+    return found[1] if found else ""
+
+
+def _java(draft: Draft, port: int) -> _Recipe:
+    named = r"(?:<java\.version>|<maven\.compiler\.(?:release|source)>|languageversion\.of\(|version_)([0-9]{2})\b"
+    version = _version(draft, draft.source.packages, named)
+    if draft.source.first("pom.xml"):
+        base, build, out = "maven", "mvn --batch-mode --strict-checksums -DskipTests package", "target"
+    else:
+        base, tool = ("jdk", "sh gradlew") if draft.source.first("gradlew") else ("gradle", "gradle")
+        build, out = f"{tool} --no-daemon assemble", "build/libs"
+    if re.search(r"<version>(?:[\[(]|latest<|release<)|:[\w.]*\+[\"']", draft.source.packages):
+        draft.ask("", "a dependency", "has a range of versions, so each build may get another", "a single version")
+    lines = [f"FROM {_IMAGES[base].format(version)} AS build", "WORKDIR /app", "COPY . ."]
+    lines += ["# The largest archive is the one with the dependencies."]
+    lines.append(f'RUN {build} && mkdir -p /out/{out} \\\n && jar="$(ls -S {out}/*.[jw]ar | head -n 1)"')
+    lines[-1] += ' && cp "$jar" "/out/$jar" && ln -s "$jar" /out/app.jar'
+    lines += ["", f"FROM {_IMAGES['jre'].format(version)}", "WORKDIR /app", "COPY --from=build /out/ ./"]
+    lines += [f"ENV JDK_JAVA_OPTIONS=-XX:MaxRAMPercentage=60 SERVER_PORT={port} SERVER_FORWARD_HEADERS_STRATEGY=native"]
+    return _Recipe(lines, ["java", "-jar", "app.jar"])
+
+
+def _static(draft: Draft, _port: int) -> _Recipe:
+    if below := posixpath.dirname(draft.source.first("index.html", "public/index.html", "site/index.html")):
+        return _nginx([], f"COPY {below}")
+    private = "RUN cd /site && rm -rf Containerfile score.yaml Procfile *compose.y*ml .[!w.]*"
+    return _nginx([f"FROM {_IMAGES['small']} AS site", "COPY . /site", private, ""], "COPY --from=site /site")
+
+
+def _nginx(before: list[str], copy: str) -> _Recipe:
+    lines = [f"FROM {_IMAGES['nginx']}", f"{copy} /usr/share/nginx/html", "USER 101", f"EXPOSE {PORT}"]
+    return _Recipe([*before, *lines], serves=True)
+
+
+_RECIPES: Mapping[str, Callable[[Draft, int], _Recipe]] = {
+    "Python": _python,
+    "Node": _node,
+    "Go": _go,
+    "Java": _java,
+    "static": _static,
+}

@@ -1,0 +1,85 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Write a draft as a score.yaml that people like to edit."""
+
+from __future__ import annotations
+
+import json
+import re
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import visible
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
+
+_PLAIN = re.compile(r"(?!(?:true|false|null|yes|no|on|off|y|n)\Z)[a-z/_][\w./-]*|[0-9]+(?:Mi|Gi|m)|\.|\.env", re.IGNORECASE | re.ASCII)
+_LISTED = re.compile(r"[A-Za-z](?:[A-Za-z0-9_]{0,50}[A-Za-z0-9])?")
+_ORDER = ("image", "command", "args", "variables", "files", "volumes", "readinessProbe", "resources")
+_OPEN = ("", "metadata", "slipway", "service", "ports", "containers", "web", "variables", "processes", "files", "volumes")
+_WIDTH = 100
+
+
+def secrets(draft: Draft) -> list[str]:
+    """Return the secrets that are only the variable of their name. `metadata.slipway.secrets` is short for those."""
+    texts = repr([draft.variables, draft.container, draft.ours])
+    uses = {name: f"${{resources.{resource}.value}}" for name, resource in draft.own.items() if _LISTED.fullmatch(name)}
+    found = [name for name, text in uses.items() if draft.variables.get(name) == text and texts.count(text) == 1]
+    return [name for name in found if draft.own[name] == name.lower().replace("_", "-")]
+
+
+def data(draft: Draft) -> Data:
+    listed = secrets(draft)
+    variables = {name: text for name, text in draft.variables.items() if name not in listed}
+    container = {**draft.container, "variables": variables}
+    gone = [draft.own[name] for name in listed]
+    resources = {name: each for name, each in draft.resources.items() if name not in gone}
+    if draft.routed:
+        route = {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}
+        resources |= {"dns": {"type": "dns"}, "web": route}
+    ours = draft.ours | ({"secrets": listed} if listed else {})
+    found = {
+        "apiVersion": "score.dev/v1b1",
+        "metadata": _filled({"name": draft.name, "annotations": draft.annotations, "slipway": ours}),
+        "service": _filled({"ports": _ports(draft)}),
+        "containers": {"web": _filled({key: container.get(key) for key in _ORDER})},
+        "resources": resources,
+    }
+    return _filled(found)
+
+
+def _filled(values: Data) -> Data:
+    return {key: value for key, value in values.items() if value}
+
+
+def _ports(draft: Draft) -> Data:
+    """Other services keep calling the port that they called in compose."""
+    found: Data = {}
+    for port, protocol in draft.listens:
+        name = "http" if not found and protocol == "TCP" else f"{protocol.lower()}-{port}"
+        is_usual = name == "http" and draft.routed and not draft.called and (80, "TCP") not in draft.listens[1:]
+        found[name] = {"port": 80, "targetPort": port} if is_usual else {"port": port}
+        found[name] |= {"protocol": protocol} if protocol == "UDP" else {}
+    return found
+
+
+def text(draft: Draft) -> str:
+    parts = ["\n".join(_block(key, value, 0)) for key, value in data(draft).items()]
+    return "# Written by `./slipway init`, and yours from now on.\n" + "\n\n".join(parts) + "\n"
+
+
+def _block(key: str, value: Any, depth: int) -> list[str]:
+    start = f"{'  ' * depth}{flow(key)}:"
+    is_open = depth == 0 or (key in _OPEN and (key != "web" or "image" in value))
+    if isinstance(value, dict) and (is_open or len(f"{start} {flow(value)}") > _WIDTH):
+        return [start, *(line for name, each in value.items() for line in _block(name, each, depth + 1))]
+    return [f"{start} {flow(value)}"]
+
+
+def flow(value: Any) -> str:
+    """Return a value on one line, which all versions of YAML read alike."""
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{flow(key)}: {flow(each)}" for key, each in value.items()) + "}"
+    if isinstance(value, list):
+        return f"[{', '.join(map(flow, value))}]"
+    if isinstance(value, str) and _PLAIN.fullmatch(value):
+        return str(value)
+    return "".join(each if visible(each) else f"\\U{ord(each):08x}" for each in json.dumps(value, ensure_ascii=False))

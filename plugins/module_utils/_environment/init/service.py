@@ -1,0 +1,216 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe one service: the compose services that share an image, and the processes of its Procfile."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values as rules
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, mounts, recipes, running, variables
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, place
+
+_SCHEDULER = re.compile(r"\bcelery\b.* beat\b|\bclock\b")
+_CRON = re.compile(r"(?:\A|[\s/])(?:crond?|supercronic)(?:\s|\Z)|\bwhile\b.*\bsleep [0-9]{2}")
+_CONSOLE = re.compile(r"(?:.*\s)?(?:shell|console|tinker|bash|sh)")
+_RESERVED = ("web", "migrate", "run", "next")
+_OF_A_PROCESS = ("user", "tmpfs", "configs", "secrets", "annotations")
+
+
+@dataclass
+class Group:
+    """``main``: a service of a compose file. ``others``: those with its image. ``serves``: it needs a route."""
+
+    draft: Draft
+    main: Data
+    others: dict[str, Data] = field(default_factory=dict)
+    procfile: dict[str, Word] = field(default_factory=dict)
+    serves: bool = False
+    start: list[str] = field(default_factory=list)
+
+
+def prepare(group: Group) -> None:
+    """Find the image and the ports, which other services must know."""
+    draft, main = group.draft, group.main
+    first = "web" if "web" in group.procfile else next((name for name in group.procfile if name != "release"), "")
+    line = group.procfile.get(first, Word(""))
+    web = commands.of_line(line, line.where)
+    if "build" in main:
+        building.image(draft, main, web)
+    if not (main.get("command") or main.get("entrypoint") or draft.image.command or draft.image.entrypoint):
+        group.start = web
+        group.procfile.pop(first, None)
+    building.ports(draft, main, group.start or _program(draft, main), group.serves)
+    building.user(draft, main)
+
+
+def _parts(draft: Draft, service: Data) -> tuple[list[str], list[str]]:
+    """Return entry point and arguments. A new entry point drops the image's arguments."""
+    if service.get("entrypoint") is not None:
+        return commands.split(service["entrypoint"]), commands.split(service.get("command"))
+    return list(draft.image.entrypoint), commands.split(service.get("command")) or list(draft.image.command)
+
+
+def _program(draft: Draft, service: Data) -> list[str]:
+    return [word for part in _parts(draft, service) for word in part]
+
+
+def describe(group: Group, application: compose.Application, users: Counter[str]) -> None:
+    draft, main = group.draft, group.main
+    lasting = [each for name, each in group.others.items() if not _migrates(draft, name, each, application)]
+    pods = Counter(name for each in (main, *lasting) for name in mounts.named(each) for _ in range(min(_replicas(each), 2)))
+    mounts.describe(draft, main, application.data, users, pods)
+    mounts.of_image(draft, main)
+    variables.describe(draft, variables.of(main, application.values), main.get("env_file", []))
+    if line := group.procfile.pop("release", None):
+        _migration(draft, commands.of_line(line, line.where), line.where)
+    for name, each in group.others.items():
+        _other(group, name, each, application)
+    _start(group)
+    _procfile(group)
+    running.probes(draft, main)
+    draft.container |= {"resources": amounts} if (amounts := running.amounts(draft, main)) else {}
+    draft.ours |= running.drain(draft, main, 600)
+    draft.item |= {"replicas": _replicas(main)} if _replicas(main) > 1 else {}
+    _annotations(draft, main)
+    _finish(draft, main)
+
+
+def _replicas(service: Data) -> int:
+    text = (service.get("deploy") or {}).get("replicas") or service.get("scale") or "1"
+    return int(text) if re.fullmatch(r"[0-9]{1,3}", text) else 1
+
+
+def _annotations(draft: Draft, service: Data) -> None:
+    for key, text in service.get("annotations", {}).items():
+        if rules.label_key(key) or len(key) < 2 or commands.has_password(draft, [f"{key}={text}"]):
+            draft.note(place(key), "the annotation", "has a password, or a key that Kubernetes refuses")
+        else:
+            draft.annotations[key] = text or ""
+
+
+def _start(group: Group) -> None:
+    draft, main = group.draft, group.main
+    entry, arguments = (group.start, []) if group.start else _parts(draft, main)
+    is_whole = not entry or commands.is_script([*entry, *arguments])
+    if is_whole and (rest := commands.divided(draft, [*entry, *arguments])) != [*entry, *arguments]:
+        draft.container["command" if entry else "args"] = commands.carried(draft, rest)
+    elif group.start or main.get("entrypoint") is not None:
+        words = commands.carried(draft, [*entry, *arguments])
+        given = {"command": words[: len(entry) or None], "args": words[len(entry) or len(words) :]}
+        draft.container |= {key: each for key, each in given.items() if each}
+    elif main.get("command"):
+        draft.container["args"] = commands.carried(draft, commands.divided(draft, arguments))
+    if re.search(r"\b(?:runserver|nodemon|--reload|run dev)\b|flask\b.* run\b", " ".join([*entry, *arguments])):
+        why = "starts a server for development"
+        draft.ask(place(arguments[-1] if arguments else ""), "the command", why, "one for production, such as gunicorn")
+
+
+def _migrates(draft: Draft, name: str, service: Data, application: compose.Application) -> bool:
+    conditions = [each.get("depends_on", {}).get(name) or {} for each in application.services.values()]
+    awaited = any(each.get("condition") == "service_completed_successfully" for each in conditions)
+    line = " ".join(_program(draft, service))
+    return awaited or "migrat" in name or bool(commands.MIGRATION.search(re.split(r"&&|;", line.rstrip("; \n"))[-1]))
+
+
+def _migration(draft: Draft, words: Sequence[str], where: str) -> None:
+    if "migrate" in draft.ours:
+        draft.ask(where, "a second migration", "a service has one", "both in migrate: {command: [sh, -c, A && B]}")
+    elif words:
+        draft.ours["migrate"] = {"command": commands.carried(draft, words)}
+
+
+def _other(group: Group, name: str, service: Data, application: compose.Application) -> None:
+    draft, where = group.draft, place(name)
+    ours = variables.of(group.main, application.values)
+    given = variables.of(service, application.values)
+    carried = variables.carried(draft, given)
+    own = {key: text for key, text in carried.items() if given[key] != ours.get(key) and text != draft.variables.get(key)}
+    for key in [key for key in (*_OF_A_PROCESS, "env_file") if key in service and service[key] != group.main.get(key)]:
+        draft.ask(where, f"{key} of {name}", "a process has that of the main container", "the same for both")
+    for source in sorted(mounts.named(service) - mounts.named(group.main)):
+        draft.ask(where, f"the volume {source} of {name}", "a process has the main container's", "it under `volumes` there")
+    if _migrates(draft, name, service, application):
+        for key in sorted(own.keys() & draft.variables.keys()):
+            draft.ask(where, f"{key} of {name}", "a migration has the main container's variables", "it in its command")
+        draft.variables = own | draft.variables
+        _migration(draft, _program(draft, service), where)
+        return
+    entry, arguments = _parts(draft, service)
+    keeps_entry = service.get("entrypoint") is None and group.main.get("entrypoint") is None and not group.start
+    more = {"variables": own, "resources": running.amounts(draft, service)}
+    more |= {"livenessProbe": running.probe(draft, service.get("healthcheck", {}))}
+    more = {key: value for key, value in more.items() if value} | running.drain(draft, service, 3600)
+    more |= {"replicas": _replicas(service)} if _replicas(service) != 1 else {}
+    if service.get("ports"):
+        why = "a process gets no requests"
+        draft.ask(where, f"the ports of {name}", why, "a score.yaml of its own, in another folder")
+    _process(draft, name, "args" if keeps_entry and arguments else "command", arguments if keeps_entry and arguments else [*entry, *arguments], more)
+
+
+def _process(draft: Draft, name: str, key: str, words: Sequence[str], more: Mapping[str, object]) -> None:
+    line, where, short = " ".join(words), place(words[-1]) if words else place(name), label(name, 20)
+    if not words or _CRON.search(line):
+        example = f'metadata.slipway.cron: {{{short}: {{schedule: "0 3 * * *", command: [PROGRAM]}}}}'
+        draft.ask(where, name, "the cluster starts scheduled jobs itself" if words else "has no command", example)
+    elif _CONSOLE.fullmatch(line) or name == "console":
+        draft.note(where, name, "is for people", f"./slipway local run {draft.name} -- COMMAND")
+    else:
+        found = draft.ours.setdefault("processes", {})
+        short = f"{short}-{len(found) + 2}" if short in (*_RESERVED, *found) else short
+        alone = {"overlap": False} if _SCHEDULER.search(f"{name} {line}") else {}
+        found[short] = {key: commands.carried(draft, words), **more, **alone}
+
+
+def _procfile(group: Group) -> None:
+    draft = group.draft
+    for name, line in group.procfile.items():
+        words = commands.of_line(line, line.where)
+        if name == "web":
+            commands.divided(draft, words)
+            draft.note(line.where, name, "the image or the compose file has a command", "command: [...] in the container")
+        elif label(name, 20) in draft.ours.get("processes", {}):
+            draft.note(line.where, name, "the compose file has this process, too")
+        else:
+            amounts = running.amounts(draft, {})
+            _process(draft, Word(name, line.where), "command", words, {"resources": amounts} if amounts else {})
+
+
+def _finish(draft: Draft, main: Data) -> None:
+    kinds = {each["type"] for each in draft.resources.values()}
+    if kinds & {"postgres", "mysql"} and "migrate" not in draft.ours:
+        _usual_migration(draft)
+    mounted = [each for each in draft.resources.values() if each["type"] == "volume" and "class" not in each]
+    for process in draft.ours.get("processes", {}).values() if mounted else ():
+        process["volumes"] = False
+    if re.search(r"\b(?:p?np[mx]|yarn)\b", repr([draft.ours, _program(draft, main)])) and "HOME" not in draft.image.variables:
+        draft.variables.setdefault("HOME", "/tmp")  # they write there at each start
+    if draft.source.below:
+        mounts.check_sqlite(draft)
+
+
+def _usual_migration(draft: Draft) -> None:
+    """Take the framework's migration, or say that none was found."""
+    source, scripts = draft.source, recipes.scripts(draft.source) if draft.source.language == "Node" else {}
+    script = next((name for name in ("migrate", "db:migrate", "migrate:deploy") if name in scripts), "")
+    ways = {
+        f"npm run {script}": script and " dev" not in scripts[script] and "node" in draft.image.base,
+        "python manage.py migrate --noinput": any(re.fullmatch(r"(?:\w+/)?manage\.py", each) for each in source.files),
+        "flask db upgrade": source.needs("flask.migrate") and source.first("migrations"),
+        "alembic upgrade head": source.first("alembic.ini"),
+        "bin/rails db:migrate": source.first("bin/rails"),
+        "php artisan migrate --force": source.first("artisan"),
+    }
+    if found := next((line for line, fits in ways.items() if fits), ""):
+        draft.ours["migrate"] = {"command": found.split()}
+        return
+    switch = next((name for name in sorted(source.reads) if re.fullmatch(r"(?:RUN|AUTO)_MIGRAT(?:IONS|E)", name)), "")
+    if switch:
+        draft.variables.setdefault(switch, "1")
+    else:
+        why = "none was found, and the database starts empty; the program may migrate it at its start"
+        draft.note(draft.name, "a migration", why, "metadata.slipway.migrate: {command: [PROGRAM, migrate]}")

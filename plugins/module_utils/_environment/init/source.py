@@ -1,0 +1,89 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hints from an application's source: its language, its packages, the variables that it reads, and its port."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import Counter
+from dataclasses import dataclass
+from functools import cached_property
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
+
+LANGUAGES = {
+    "Ruby": ("Gemfile",),
+    "PHP": ("composer.json", "index.php"),
+    "Go": ("go.mod",),
+    "Java": ("pom.xml", "build.gradle", "build.gradle.kts"),
+    "Python": ("requirements.txt", "pyproject.toml", "Pipfile", "requirements.lock"),
+    "Node": ("package.json",),
+    "static": ("index.html", "public/index.html", "site/index.html"),
+}
+"""The files that show a language. The first one counts: others use package.json for their assets."""
+_CODE = re.compile(r"(?!.*[._-](?:test|spec|min)\.).*\.(?:py|[cm]?[jt]sx?|go|java|kt|rb|php|properties|prisma)")
+_SETTINGS = re.compile(r"(?:.*/)?(?:config|resources)/.*\.ya?ml|(?:.*/)?(?=[^/]*env)[^/]*(?:example|sample)[^/]*")
+_VARIABLE = re.compile(r"(?m)(?:[\"'`]|\$\{|[eE]nv\.|^(?:export )?(?=\w+=))([A-Z][A-Z0-9_]{2,60})\b")
+_UNPACKED = re.compile(r"\{([\w\s,=\"':]{1,2000})\}\s*=\s*process\.env")
+_PORT = re.compile(
+    r"(?:\b(?:listen|ListenAndServe|Run|Start|Listen)\(\s*(?:\"[\w.]*:)?|\bAddr:\s*\"[\w.]*:|\bserver\.port\s*[=:]\s*"
+    r"|\brun\([^()]{0,80}port=|\b(?:const|let|var) (?:port|PORT) = |\bserver:\s+port: )([1-9][0-9]{1,4})\b"
+)
+_HEALTH = re.compile(r"[\"'](?:GET )?(/(?:api/)?(?:readyz|ready|healthz|health|healthcheck|up))/?[\"']")
+
+
+@dataclass(frozen=True)
+class Source:
+    """``below``: the folder of the source, or "" for an image that is ready-made."""
+
+    folder: Folder
+    below: str
+
+    def first(self, *names: str) -> str:
+        return next((name for name in names if self.below and self.folder.has(joined(self.below, name))), "")
+
+    def text(self, name: str) -> str:
+        return self.folder.glance(joined(self.below, name)) if self.below and name else ""
+
+    @cached_property
+    def files(self) -> list[str]:
+        return [posixpath.relpath(name, self.below) for name in self.folder.below(self.below)] if self.below else []
+
+    @cached_property
+    def language(self) -> str:
+        found = next((language for language, names in LANGUAGES.items() if self.first(*names)), "")
+        return found or ("Python" if self.first("app.py", "main.py") else "")
+
+    @cached_property
+    def packages(self) -> str:
+        names = [*LANGUAGES.get(self.language, ()), *(name for name in self.files if name.startswith("requirements/"))]
+        return "\n".join(line for name in names for line in self.text(name).lower().split("\n") if "// indirect" not in line)
+
+    def needs(self, packages: str) -> bool:
+        """``packages``: an expression for their names."""
+        return bool(re.compile(rf"(?<![a-z0-9])(?:{packages})(?![a-z0-9])").search(self.packages))
+
+    @cached_property
+    def code(self) -> dict[str, str]:
+        return {name: self.text(name) for name in self.files if _CODE.fullmatch(name) or _SETTINGS.fullmatch(name)}
+
+    @cached_property
+    def reads(self) -> frozenset[str]:
+        """The words that may be variables of the program."""
+        unpacked = [name for text in self.code.values() if "process.env" in text for name in _UNPACKED.findall(text)]
+        named = (name for text in self.code.values() for name in _VARIABLE.findall(text))
+        return frozenset([*named, *re.findall(r"[A-Z][A-Z0-9_]+", " ".join(unpacked))])
+
+    @cached_property
+    def port(self) -> int:
+        found = Counter(int(each) for text in self.code.values() for each in _PORT.findall(text) if int(each) < 65536)
+        return found.most_common(1)[0][0] if found else 0
+
+    @cached_property
+    def health(self) -> str:
+        """A path that may answer a probe. A router may put a prefix before it."""
+        return next((found[1] for text in self.code.values() if (found := _HEALTH.search(text))), "")
+
+    def mentions(self, text: str) -> bool:
+        return any(text in each for each in self.code.values())

@@ -1,0 +1,155 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carry variables over. A password becomes a secret by its name, and an address becomes a placeholder."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import VARIABLE
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import BINDING_VARIABLE
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, interpolation, passwords
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.connections import escaped
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, mark
+
+_RANDOM = re.compile(r"(?:(?:DJANGO|FLASK|APP)_)?SECRET_KEY(?:_BASE)?|(?:JWT|SESSION|COOKIE|APP|AUTH|NEXTAUTH)_SECRET(?:_KEY)?")
+"""Keys that only the program itself needs to know."""
+_OWN_HOST = re.compile(r"(?:DJANGO_)?ALLOWED_HOSTS")
+_FOR_DEVELOPMENT = re.compile(r"(?i)(?:\w+_)?(?:DEBUG|RELOAD)=(?:true|1|yes|on)|(?:\w+_)?ENV(?:IRONMENT)?=(?:dev\w*|local)")
+_TO_THE_TERMINAL = ("LOG_TO_STDOUT", "RAILS_LOG_TO_STDOUT")
+_ADDRESS = re.compile(r"(?:(?P<scheme>[a-z][a-z0-9+]*)://(?:[^@\s/]*@)?)?(?P<host>[\w.-]+)(?::(?P<port>[0-9]{1,5}))?(?=/|\Z)")
+_OF_A_HOST = re.compile(r"(?i).*(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|SERVICE)")
+_PORTS = {"https": 443, "http": 80, "smtp": 587, "smtps": 465}
+
+
+def of(service: Data, values: Mapping[str, str]) -> dict[str, str]:
+    """Return `environment`. A name without a value takes that of .env."""
+    found = service.get("environment", {})
+    known = {name: value for name, value in values.items() if not passwords.is_named(name, value)}
+    return {name: known.get(name, mark(re.sub(r"\W", "_", name))) if value is None else value for name, value in found.items()}
+
+
+def carried(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables for score.yaml."""
+    for name in [name for name in given if not VARIABLE.fullmatch(name) or name == BINDING_VARIABLE]:
+        draft.ask(place(name), "a variable", "Kubernetes or the platform refuses its name", "another name")
+    given = {name: value for name, value in given.items() if VARIABLE.fullmatch(name) and name != BINDING_VARIABLE}
+    connected = connections.replaced(draft, given)
+    for name, value in given.items():
+        if _FOR_DEVELOPMENT.fullmatch(f"{name}={value}"):
+            draft.ask(place(name), name, "has a value for development", f"variables: {{{name}: VALUE}} for production")
+    return {name: _filled(draft, name, connected.get(name) or _value(draft, name, value)) for name, value in given.items()}
+
+
+def _value(draft: Draft, name: str, value: str) -> str:
+    if _RANDOM.fullmatch(name):
+        if place(name):
+            why = "gets a generated value in each environment"
+            draft.note(place(name), name, why, "class: own in its resource, to set the value that you have")
+        return f"${{resources.{draft.resource(name, {'type': 'secret'})}.value}}"
+    if passwords.is_named(name, value) or draft.project.hidden.are_in(value):
+        return draft.secret(name)
+    return _own_address(draft, name, value) or _address(draft, name, value) or escaped(value)
+
+
+def _filled(draft: Draft, name: str, text: str) -> str:
+    """Replace each mark by a secret, or by a variable of the inventory."""
+
+    def one(found: re.Match[str]) -> str:
+        if passwords.is_named(found[1]) or re.search(r"://[^/@\s]*:\Z", text[: found.start()]):
+            return draft.secret(found[1])
+        if re.fullmatch(r".*(?:_URL|_URI|DSN)", found[1]) and re.search(r"DATABASE|DB_|REDIS|MONGO|SMTP|DSN", found[1]):
+            return draft.secret(found[1])  # such an address has a login
+        draft.resources["env"] = {"type": "environment"}
+        draft.item.setdefault("variables", {})[found[1]] = ""
+        draft.ask(place(name), found[1], "has no value", f"variables: {{{found[1]}: VALUE}} in the inventory's item")
+        return f"${{resources.env.{found[1]}}}"
+
+    return MARK.sub(one, text)
+
+
+def _own_address(draft: Draft, name: str, value: str) -> str:
+    if draft.routed and _OWN_HOST.fullmatch(name):
+        return "${resources.dns.host}"
+    found = re.fullmatch(r"(https?://)?localhost(?::([0-9]+))?(/.*)?", value)
+    is_ours = found and (found[2] or found[1] and "80") in (*draft.published, *(str(port) for port, _ in draft.listens))
+    if found and is_ours and draft.routed and re.search(r"URL|URI|ORIGINS?|ROOT|DOMAIN|ENDPOINT", name):
+        return f"${{resources.dns.{'url' if found[1] else 'host'}}}{escaped(found[3] or '')}"
+    return ""
+
+
+def _address(draft: Draft, name: str, value: str) -> str:
+    found = _ADDRESS.match(value)
+    if not found or not (found["scheme"] or found["port"] or _OF_A_HOST.fullmatch(name)):
+        return ""
+    port = min(int(found["port"] or _PORTS.get(found["scheme"], 0)), 65535)
+    if peer := draft.project.peers.get(found["host"]):
+        return escaped(value[: found.start("host")]) + draft.call(peer, port) + escaped(value[found.end("host") :])
+    if re.fullmatch(r"(?!.*\b(?:example|localhost)\b).*\.[a-z]{2,}", found["host"]):
+        line = f"metadata.slipway.egress: [{{address: {found['host']}, port: {port or 'PORT'}}}]"
+        draft.ask(place(name), name, "the service can reach only its resources; if it calls this host, permit that", line)
+    return ""
+
+
+def describe(draft: Draft, environment: Mapping[str, str], env_files: Sequence[Data]) -> None:
+    """Set the main container's variables. Those of the image and of `envFile` get a line only if they must change."""
+    inherited = {name: value for name, value in draft.image.variables.items() if value and name != "PATH"}
+    own: dict[str, str] = {}
+    for each in env_files:
+        kept, found = _from_file(draft, each)
+        (inherited if kept else own).update(found)
+        own = {name: value for name, value in own.items() if not kept or name not in found}
+    own |= environment
+    given = {name: value for name, value in inherited.items() if name not in own} | own
+    new = carried(draft, given)
+    draft.variables |= {name: text for name, text in new.items() if name in own or text != escaped(given[name])}
+    connections.complete(draft, given)
+    draft.variables |= {name: text for name, text in _expected(draft).items() if name not in given}
+    for _ in inherited if "envFile" in draft.ours else ():  # a line that gets into score.yaml may displace the next
+        listed = {"metadata": {"slipway": draft.ours}, "containers": {"web": {"image": ".", "variables": draft.variables}}}
+        refused = {each.path for each in env_file.read(listed, draft.project.folder.path(draft.folder)).problems}
+        if not refused & new.keys():
+            break
+        draft.variables |= {name: text for name, text in new.items() if name in refused}
+
+
+def _from_file(draft: Draft, item: Data) -> tuple[bool, dict[str, str]]:
+    """Return whether the file becomes an `envFile`, and its variables."""
+    folder, hidden, file = draft.project.folder, draft.project.hidden, item["path"]
+    inside = posixpath.relpath(f"/{file}", f"/{draft.folder}")
+    if not MARK.search(file) and folder.has(file):
+        found = interpolation.variables(folder, file, hidden)
+        if leaves(inside):
+            return False, found
+        draft.ours["envFile"] = [*draft.ours.get("envFile", []), inside]
+        draft.ask(place(file), file, "every environment reads it", "commit it without its passwords, which are not read")
+        return True, found
+    if not MARK.search(file) and (example := interpolation.example(folder, file)):
+        why = f"is missing, so {example} stands in, without its empty values and those for development"
+        draft.note(place(file), file, why, "variables: {NAME: VALUE} for the others")
+        found = interpolation.variables(folder, example, hidden)
+        return False, {name: value for name, value in found.items() if _is_needed(name, value)}
+    tell = draft.note if item.get("required") == "false" else draft.ask
+    tell(place(file), file, "is missing", "metadata.slipway.envFile: FILE, once it exists")
+    return False, {}
+
+
+def _is_needed(name: str, value: str) -> bool:
+    return bool(value) and not name.startswith(("COMPOSE_", "DOCKER_")) and not _FOR_DEVELOPMENT.fullmatch(f"{name}={value}")
+
+
+def _expected(draft: Draft) -> dict[str, str]:
+    """Return the variables that the source reads, and whose defaults do not work here."""
+    reads, folder = draft.source.reads, draft.project.folder
+    example = interpolation.example(folder, joined(draft.folder, ".env")) if draft.source.below else ""
+    usual = dict(re.findall(r"(?m)^(?:export )?(\w+)=[\"']?([^\s\"']*)", folder.glance(example) if example else ""))
+    found = {name: _own_address(draft, name, usual.get(name, "")) for name in sorted(reads)}
+    keys = {name for name in reads if _RANDOM.fullmatch(name)} | ({"SECRET_KEY_BASE"} if draft.source.needs("rails") else set())
+    found |= {name: _value(draft, Word(name), "") for name in sorted(keys - draft.variables.keys())}
+    found |= {name: "1" for name in _TO_THE_TERMINAL if name in reads}
+    return {name: text for name, text in found.items() if text and name not in draft.variables}

@@ -1,0 +1,89 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The verb ``init``, which takes no environment."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import inventory, plan
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import plays
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
+
+
+def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
+    """Return the text for the user."""
+    if not line.words or not line.words[0]:
+        raise InvalidInput("name the folder of the application: ./slipway init FOLDER")
+    folder, check = Path(plays.absolute(line.words[0])), "check" in line.options
+    lists = {name: list(filter(None, line.options.get(name, "").split(","))) for name in ("file", "profile", "keep", "skip")}
+    files, dockerfile = [_inside(folder, each) for each in lists["file"]], line.options.get("dockerfile", "")
+    name, dockerfile = line.options.get("name", ""), dockerfile and _inside(folder, dockerfile)
+    environment = next(iter(environments)) if len(environments) == 1 else "local"
+    own = project / environments[environment] if environment in environments else None
+    found = plan.make(project, own, folder, Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"]))
+    if not check:
+        plan.apply(found)
+    told = [*_files(found, environment, check), *_notes(found, environment), "", _next(found, environment, check)]
+    return "\n".join(map(printable, told))
+
+
+def _inside(folder: Path, name: str) -> str:
+    """A file counts from the application's folder if it is there, and else from the user's."""
+    path = folder / name if os.path.lexists(folder / name) or not os.path.lexists(name) else Path(name).absolute()
+    return os.path.relpath(Path(os.path.realpath(path.parent), path.name), os.path.realpath(folder))
+
+
+def _short(path: Path) -> str:
+    return min(os.path.relpath(path), str(path), key=len)
+
+
+def _files(found: plan.Plan, environment: str, check: bool) -> Iterator[str]:
+    yield from (f"{'Would write' if check else 'Wrote'} {_short(path)}" for path in found.new)
+    yield from (f"Kept {_short(path)}, which exists. To get a new one, remove it" for path in found.kept)
+    if found.edit:
+        names = ", ".join(each["name"] for each in found.items)
+        yield f"{'Would add' if check else 'Added'} {names} to {_short(found.edit[0])}. Other environments need the same lines:"
+    elif found.by_hand:
+        yield f"Add these lines to {inventory.KEY} in the inventory of {environment}; init can't do that safely there:"
+    yield from inventory.lines(found.items)
+
+
+def _notes(found: plan.Plan, environment: str) -> Iterator[str]:
+    secrets = [f"  ./slipway {environment} secret set {shlex.join(each)}" for each in found.secrets]
+    parts = {
+        "Set these secrets; their values were not copied:": secrets,
+        "Check before you deploy:": list(_listed([each for each in found.notes if each.matters])),
+        "Not carried over, or changed:": list(_listed([each for each in found.notes if not each.matters])),
+    }
+    return (line for title, lines in parts.items() if lines for line in ("", title, *lines))
+
+
+def _listed(notes: Sequence[Note]) -> Iterator[str]:
+    """List notes by their places, and give a reason once for all that share it."""
+
+    def position(note: Note) -> tuple[bool, str, int]:
+        found = re.fullmatch(r"(.*):([0-9]+)", note.where)
+        return (False, found[1], int(found[2])) if found else (True, note.where, 0)
+
+    reasons: dict[tuple[str, str], list[str]] = {}
+    for note in sorted(notes, key=position):
+        reasons.setdefault((note.why, note.instead), []).append(f"{note.where}: {note.what}".removeprefix(": "))
+    for (why, instead), places in reasons.items():
+        yield from (f"  {each}" for each in places[:-1])
+        yield f"  {places[-1]}: {why}"
+        yield from [f"    -> {instead}"] if instead else []
+
+
+def _next(found: plan.Plan, environment: str, check: bool) -> str:
+    if not found.new and not found.edit:
+        return "Nothing changed."
+    return "Nothing was written. Next: the same command without --check" if check else f"Next: ./slipway {environment} deploy"
