@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, compose, connections, dockerfile, images, interpolation, keys, mounts, procfile, recipes, service, variables
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, connections, dockerfile, images, interpolation, keys, mounts, procfile, recipes, service, variables
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, place
@@ -82,8 +82,8 @@ def _learn(project: Project, found: compose.Application) -> None:
         for file in [item["path"] for item in each.get("env_file", []) if name in found.services]:
             if not MARK.search(file) and project.folder.has(file):
                 given = interpolation.variables(project.folder, file, hidden) | given
-        for value in re.findall(r"--requirepass[ =]['\"]?([^\s'\"]+)", " ".join(listed(each.get("command")))):
-            hidden.learn("REDIS_PASSWORD", value)
+        for command in (each.get("command"), each.get("entrypoint"), each.get("healthcheck", {}).get("test")):
+            commands.learn(hidden, listed(command))
         hidden.public |= {name, *(value for key, value in given.items() if re.search(r"_(?:USER|DB|DATABASE)\Z", key))}
 
 

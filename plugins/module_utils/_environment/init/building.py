@@ -45,6 +45,8 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
         draft.ask("", "the Containerfile", f"is missing, and {why}", "one that installs the program and starts it")
         return
     draft.image = dockerfile.read(text, file or "Containerfile", build.get("target", "") if file else "", arguments)
+    if re.match(r"(?i)dev", target := build.get("target", "")):
+        draft.ask(place(target), f"the stage {target}", "seems to be for development", "build: {target: STAGE} for production")
     for name, value in draft.image.variables.items():
         draft.project.hidden.learn(name, value)
     _check_context(draft, joined(build["context"], ".env"))

@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, passwords, variables
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, place
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, Passwords
 
 MIGRATION = re.compile(
     r"(?<![\w-])(?:migrate(?!:(?:make|status|rollback))|migrations?(?::run| up|:migrate)|db (?:upgrade|push)"
@@ -96,6 +96,14 @@ def has_password(draft: Draft, words: Sequence[str]) -> bool:
     return any(map(_password, found)) or draft.project.hidden.are_in(" ".join(words)) or bool(MARK.search(text))
 
 
+def learn(hidden: Passwords, words: Sequence[str]) -> None:
+    """Remember the passwords of a command."""
+    hidden.learn("COMMAND_URL", " ".join(words))
+    for found in (each for pattern in _LOGINS for each in re.compile(pattern).finditer(_GAP.join(words))):
+        if name := _password(found):
+            hidden.learn(name, found["value"].strip("\"'"))
+
+
 def _password(found: re.Match[str]) -> str:
     """Return the name for the secret in a match, or "" if it has none."""
     name, value = found.groupdict().get("name", "PASSWORD"), found["value"].strip("\"'")
@@ -109,10 +117,10 @@ def carried(draft: Draft, words: Sequence[str]) -> list[str]:
 
     def variable(name: str, text: str) -> str:
         free = (f"{name}_{number}" if number > 1 else name for number in range(1, len(draft.variables) + 3))
-        name = next((key for key, each in draft.variables.items() if each == text and "${" in text), "")
-        name = name or next(each for each in free if each not in draft.variables)
-        draft.variables[name] = text
-        return f"\ue002{name}\ue003"
+        same = [key for key, each in draft.variables.items() if each == text and "${" in text]
+        chosen = same[0] if same else next(each for each in free if each not in draft.variables)
+        draft.variables[chosen] = text
+        return f"\ue002{chosen}\ue003"
 
     def translated(name: str, text: str) -> str:
         new = variables.carried(draft, {Word(name, where): text})[name]
@@ -121,7 +129,6 @@ def carried(draft: Draft, words: Sequence[str]) -> list[str]:
     def login(found: re.Match[str]) -> str:
         if not (name := _password(found)):
             return found[0]
-        hidden.learn("PASSWORD", found["value"].strip("\"'"))
         return found[0][: found.start("value") - found.start()] + variable(name, draft.secret(name))
 
     text = _URL.sub(lambda found: translated("COMMAND_URL", found[0]), _GAP.join(words))

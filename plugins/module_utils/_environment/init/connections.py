@@ -210,7 +210,8 @@ def complete(draft: Draft, given: Mapping[str, str]) -> None:
             wanted_here = {name: _value(draft, server, role(name, prefix)) for name in names if name.startswith(prefix)}
             draft.variables |= {name: text for name, text in wanted_here.items() if text and name not in given}
         draft.variables |= {name: text for name, text in wanted.items() if name not in {*given, *draft.variables}}
-        _finish(draft, server)
+        _finish(draft, server, given)
+        _help_drivers(draft, server)
 
 
 def _has(draft: Draft, server: Server, *outputs: str) -> bool:
@@ -231,14 +232,24 @@ def _spring(draft: Draft, server: Server) -> dict[str, str]:
     return {name: draft.output(server, each) for each, name in names.items()}
 
 
-def _finish(draft: Draft, server: Server) -> None:
+def _finish(draft: Draft, server: Server, given: Mapping[str, str]) -> None:
     name, is_bucket = draft.use(server), server.type == "s3"
-    if not _has(draft, server, "uri", "password", "secret_key"):
-        usual, output = KINDS[server.type].prefixes.split()[0], "secret_key" if is_bucket else "uri"
-        variable, text = f"{usual}_{'SECRET_KEY' if is_bucket else 'URL'}", draft.output(server, output)
-        why = "needs a login, and no variable that the program is known to read has it"
-        draft.variables.setdefault(variable, text)
-        draft.ask("", f"the resource {name}", why, f"let the program read {variable}, or rename that in score.yaml")
+    has_login = _has(draft, server, "password", "secret_key") and _has(draft, server, "host", "endpoint")
+    if not has_login and not _has(draft, server, "uri"):
+        usual = KINDS[server.type].prefixes.split()[0]
+        outputs = ("endpoint", "bucket", "access_key_id", "secret_key") if is_bucket else ("uri",)
+        added = {f"{usual}_{each.upper().replace('URI', 'URL')}": draft.output(server, each) for each in outputs}
+        why = "has an address and a login of its own, and no variable is known to pass both"
+        draft.variables |= {key: text for key, text in added.items() if key not in draft.variables}
+        draft.ask("", f"the resource {name}", why, f"let the program read {', '.join(added)}, or rename that")
+    if server.type == "s3":
+        draft.note(draft.name, name, "is one bucket, whose name belongs in the path", "forcePathStyle in the program")
+    choices = {"DB_DRIVER", "DB_CLIENT", "DB_CONNECTION", "DB_TYPE", "DB_ENGINE", "DB_DIALECT"} & draft.source.reads
+    for choice in sorted(choices - {*given, *draft.variables}) if server.type in ("postgres", "mysql") else ():
+        draft.ask("", choice, "seems to choose the database", f"variables: {{{choice}: its word for {server.type}}}")
+
+
+def _help_drivers(draft: Draft, server: Server) -> None:
     if server.type == "postgres" and _has(draft, server, "host") and "jdbc:" not in repr(draft.variables):
         draft.variables |= {"PGSSLMODE": "verify-full", "PGSSLROOTCERT": authority(draft, server)}
         if draft.source.language in ("Node", ""):

@@ -31,7 +31,7 @@ TABLE = (
     Known(RESOURCE, "pgvector", "postgres", 5432, "vector"),
     Known(RESOURCE, "postgis", "postgres", 5432, "postgis"),
     Known(RESOURCE, "mysql(-server)?|mariadb|percona(-server)?", "mysql", 3306),
-    Known(RESOURCE, "redis(-stack(-server)?)?|valkey|keydb|dragonfly", "redis", 6379),
+    Known(RESOURCE, "redis(mod|-stack(-server)?)?|valkey|keydb|dragonfly", "redis", 6379),
     Known(RESOURCE, "rabbitmq", "amqp", 5672),
     Known(RESOURCE, "minio", "s3", 9000),
     Known(PROXY, "nginx-unprivileged", port=8080, user=101),

@@ -59,6 +59,11 @@ def of_image(draft: Draft, service: Data) -> None:
             _keep(draft, posixpath.basename(joined(path)), joined("/", path), {}, {})
     made = " ".join(re.findall(r"\bmkdir ([^&;\n]*)", draft.image.steps)).split()
     found = [each for each in made if each.startswith("/") and _PASSING.fullmatch(each)]
+    started = {posixpath.basename(word) for word in (*draft.image.entrypoint, *draft.image.command)}
+    for script in [each for each in draft.source.files if posixpath.basename(each) in started]:
+        text = draft.source.text(script)
+        made = " ".join(re.findall(r"(?m)^\s*mkdir ([^&;|#\n]*)", text)).split() if text.startswith("#!") else []
+        found += [each for each in made if re.fullmatch(r"[\w/][\w./-]*", each)]
     base = images.known(draft.image.base)
     found += base.writable if base.kind != images.BASE or "apache" in draft.image.base else ()
     if base.kind != images.PROXY:
@@ -83,7 +88,7 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
         draft.note(where, target, "a volume would hide the packages of the image")
     elif item["type"] == "bind" and leaves(source):
         draft.ask(where, target, "is outside the folder, and a pod shares nothing with its node", "COPY in the Containerfile")
-    elif item["type"] == "bind" and draft.project.folder.is_file(source):
+    elif item["type"] == "bind" and draft.project.folder.is_file(source) and not _is_copied(draft, source, target):
         _config(draft, item, {"file": source})
     elif item["type"] == "tmpfs" or _PASSING.fullmatch(target):
         writable(draft, target, running.size(item.get("tmpfs", {}).get("size")))
@@ -97,12 +102,17 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
             draft.note(where, target, "the volume starts empty, and hides the image's files there")
 
 
+def _is_copied(draft: Draft, source: str, target: str) -> bool:
+    """Tell whether a mount only shows a file of the source where the image has it anyway."""
+    return bool(draft.source.below) and target == joined(draft.image.workdir, posixpath.relpath(source, draft.source.below))
+
+
 def _is_data(draft: Draft, source: str, item: Data) -> bool:
     """A folder of the project holds data if it is empty, or is named so."""
     files = [each for each in draft.project.folder.below(source) if not posixpath.basename(each).startswith(".")]
     is_named = re.fullmatch(r"[._]?(?:.*[_-])?(?:data|uploads|media|storage)", posixpath.basename(source))
     is_empty = not files and not (draft.project.folder.is_folder(source) and any(draft.project.folder.path(source).glob("[!.]*")))
-    is_file = re.search(r"\w\.\w+\Z", source) and not draft.project.folder.has(source)
+    is_file = re.search(r"\w\.\w+\Z", source) and not draft.project.folder.is_folder(source)
     return item.get("read_only", "").lower() != "true" and bool(is_named or is_empty) and not is_file
 
 

@@ -53,7 +53,7 @@ class Passwords:
         found = [value] if is_named(name, value) else [each for match in _IN_URL.findall(value) for each in match]
         for each in found:
             if each and not MARK.search(each) and "$" not in each[:1]:
-                self.known |= {each: name, unquote(each): name}
+                self.known |= dict.fromkeys((each, unquote(each)), name if each == value else "PASSWORD")
 
     def pattern(self) -> re.Pattern[str]:
         """Return an expression that finds each known password."""

@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import unmarked
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
 
 
 @dataclass(frozen=True)
@@ -48,17 +48,27 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
     if choices.name and label(choices.name) != choices.name:
         raise InvalidInput(f"--name takes 2 to 30 of a-z, 0-9 and -, and a letter first, such as {label(choices.name)}")
     project = Project(Folder(named.resolve()))
-    drafts, folder = application.describe(project, choices), project.folder
+    try:
+        return _plan(project_dir, environment, project, application.describe(project, choices))
+    except InvalidInput as error:
+        raise InvalidInput(_public(project, error.message)) from None
+
+
+def _plan(project_dir: Path, environment: Path | None, project: Project, drafts: Sequence[Draft]) -> Plan:
+    folder = project.folder
     fresh = [each for each in drafts if not folder.has(joined(each.folder, FILE_NAME))]
     texts = {each.folder: score_text.text(each) for each in drafts}
     same = [each for each in drafts if each in fresh or folder.text(joined(each.folder, FILE_NAME)) == texts[each.folder]]
     items = [_item(project_dir, each, each in same) for each in drafts]
     new = {folder.path(name): text for each in fresh for name, text in each.files.items()}
     new |= {folder.path(joined(each.folder, FILE_NAME)): texts[each.folder] for each in fresh}
+    if unknown := MARK.search("".join(new.values())):
+        raise InvalidInput(f"a path or name needs the variable {unknown[1]}; set it in .env, or write its value")
     _check(project_dir, items, new)
     listing = inventory.find(environment) if environment else None
     missing = [each for each in items if not _is_listed(project_dir, listing.items if listing else [], each)]
     text = inventory.added(listing, missing) if listing and missing else ""
+    notes = dict.fromkeys(project.notes) if same else {}  # a score.yaml of the team may have settled them
     return Plan(
         new,
         [folder.path(joined(each.folder, FILE_NAME)) for each in drafts if each not in fresh],
@@ -66,14 +76,13 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
         (listing.path, text) if listing and text else None,
         [] if text else missing,
         [(each.name, name if name in score_text.secrets(each) else each.own[name]) for each in same for name in each.own],
-        [_shown(project, each) for each in dict.fromkeys(project.notes)] if same else [],
+        [replace(each, what=_public(project, each.what), instead=_public(project, each.instead)) for each in notes],
     )
 
 
-def _shown(project: Project, note: Note) -> Note:
-    """A note names keys, paths and hosts. Should a password be a part of one, it is not shown either."""
-    what, instead = (unmarked(project.hidden.pattern().sub("...", each)) for each in (note.what, note.instead))
-    return replace(note, what=what, instead=instead)
+def _public(project: Project, text: str) -> str:
+    """Messages name keys, paths and hosts. Should a password be a part of one, it is not shown either."""
+    return unmarked(project.hidden.pattern().sub("...", text))
 
 
 def _item(project_dir: Path, draft: Draft, is_ours: bool) -> Data:
@@ -94,8 +103,8 @@ def _item(project_dir: Path, draft: Draft, is_ours: bool) -> Data:
 
 def _check(project_dir: Path, items: Sequence[Data], new: dict[Path, str]) -> None:
     try:
-        texts = {inputs.score_file(each["source"], project_dir): None for each in items}
-        unwritten = {path: new[path.resolve()] for path in texts if path.resolve() in new}
+        paths = [inputs.score_file(each["source"], project_dir) for each in items]
+        unwritten = {path: new[path.resolve()] for path in paths if path.resolve() in new}
         service_info.gather(items, "check", "localhost", project_dir, unwritten=unwritten)
     except InvalidInput as error:
         hint = "Change that part of the application, or leave its service out with --skip"

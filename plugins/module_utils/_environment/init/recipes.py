@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 VERSIONS = {"Python": ("3.11", "3.12", "3.13", "3.14"), "Node": ("22", "24"), "Go": ("1.26",), "Java": ("21", "25")}
-"""The versions that get security fixes. An application keeps the one that it names; any other gets the last."""
+"""The current versions. An application gets the oldest that is not below its own, or else the last."""
 _IMAGES = {
     "python": "docker.io/library/python:{}-slim",
     "node": "docker.io/library/node:{}-slim",
@@ -76,8 +76,8 @@ def _version(draft: Draft, named: str, pattern: str) -> str:
         return found[1] if found else VERSIONS[language][-1]
     newer = [each for each in VERSIONS[language] if _numbers(each) > _numbers(found[1])]
     if newer:
-        why = f"gets no security fixes, or has a successor, so the image has {newer[0]}"
-        draft.note(draft.folder, f"{language} {found[1]}", why, "another version after FROM in the Containerfile")
+        why = f"is old, so the image has {newer[0]}"
+        draft.note(draft.name, f"{language} {found[1]}", why, "another version after FROM in the Containerfile")
     return newer[0] if newer else found[1]
 
 
@@ -195,7 +195,7 @@ def _go(draft: Draft, _port: int) -> _Recipe:
 
 def module(source: Source) -> str:
     """Return the name that Go gives to the program of a module."""
-    found = re.search(r"(?m)^module \"?(?:\S*/)??([\w.-]+)(?:/v[0-9]+)?\"?(?=\s|\Z)", source.text("go.mod"))
+    found = re.search(r"(?m)^module \"?(?:\S*?/)??([\w.-]+)(?:/v[0-9]+)?\"?(?=\s|\Z)", source.text("go.mod"))
     return found[1] if found else ""
 
 

@@ -11,6 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.keys import LEFT
 
 _MEMORY = {"Java": "768Mi", "Node": "512Mi", "Python": "512Mi", "Ruby": "512Mi", "PHP": "512Mi"}
 """Compose sets no limit, and the platform's 256Mi are too few for these."""
@@ -62,11 +63,10 @@ def _enough(draft: Draft, requested: str) -> str:
 
 
 def drain(draft: Draft, service: Data, most: int) -> Data:
-    if "stop_grace_period" not in service:
-        return {}
-    if (wanted := seconds(service["stop_grace_period"])) > most:
-        draft.note(place(service["stop_grace_period"]), "stop_grace_period", f"is cut to {most} seconds")
-    return {"drainSeconds": min(wanted, most)}
+    text = service.get("stop_grace_period")
+    if text is not None and not (0 < seconds(text) <= most or text in ("0", "0s")):
+        draft.note(place(text), "stop_grace_period", f"is no time up to {most} seconds", "drainSeconds: SECONDS")
+    return {"drainSeconds": min(seconds(text), most)} if seconds(text) or text in ("0", "0s") else {}
 
 
 def probe(draft: Draft, check: Data) -> Data:
@@ -90,6 +90,8 @@ def probe(draft: Draft, check: Data) -> Data:
 
 def probes(draft: Draft, service: Data) -> None:
     check = {**draft.image.health, **service.get("healthcheck", {})}
+    for key in sorted(draft.image.health.keys() & {"interval", "timeout", "retries"}):
+        draft.note(place(listed(draft.image.health["test"])[0]), f"HEALTHCHECK --{key}", LEFT[f"healthcheck.{key}"].why)
     found = probe(draft, check) or ({} if check else _usual(draft))
     if not found and draft.listens and all(protocol == "UDP" for _, protocol in draft.listens):
         draft.ask("", "the UDP ports", "need a probe", "service.ports, and readinessProbe: {exec: {command: [PROGRAM]}}")

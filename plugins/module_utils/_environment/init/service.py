@@ -41,6 +41,8 @@ def prepare(group: Group) -> None:
     web = commands.of_line(line, line.where)
     if "build" in main:
         building.image(draft, main, web)
+    for words in (*([each] for each in group.procfile.values()), draft.image.entrypoint, draft.image.command):
+        commands.learn(draft.project.hidden, words)
     if not (main.get("command") or main.get("entrypoint") or draft.image.command or draft.image.entrypoint):
         group.start = web
         group.procfile.pop(first, None)
@@ -76,13 +78,19 @@ def describe(group: Group, application: compose.Application, users: Counter[str]
     draft.container |= {"resources": amounts} if (amounts := running.amounts(draft, main)) else {}
     draft.ours |= running.drain(draft, main, 600)
     draft.item |= {"replicas": _replicas(main)} if _replicas(main) > 1 else {}
+    if (text := _count(main)) != str(max(_replicas(main), 1)):
+        draft.note(place(text), "the number of replicas", "is unknown or 0", "replicas: NUMBER in the inventory's item")
     _annotations(draft, main)
     _finish(draft, main)
 
 
+def _count(service: Data) -> str:
+    text: str = (service.get("deploy") or {}).get("replicas") or service.get("scale") or "1"
+    return text
+
+
 def _replicas(service: Data) -> int:
-    text = (service.get("deploy") or {}).get("replicas") or service.get("scale") or "1"
-    return int(text) if re.fullmatch(r"[0-9]{1,3}", text) else 1
+    return int(text) if re.fullmatch(r"[0-9]{1,3}", text := _count(service)) else 1
 
 
 def _annotations(draft: Draft, service: Data) -> None:
@@ -137,6 +145,8 @@ def _other(group: Group, name: str, service: Data, application: compose.Applicat
     if _migrates(draft, name, service, application):
         for key in sorted(own.keys() & draft.variables.keys()):
             draft.ask(where, f"{key} of {name}", "a migration has the main container's variables", "it in its command")
+        for key in sorted(service.keys() & {"volumes", "deploy", "mem_limit", "cpus", "healthcheck"}):
+            draft.note(where, f"{key} of {name}", "a migration has no volumes and probes, and the main container's limits")
         draft.variables = own | draft.variables
         _migration(draft, _program(draft, service), where)
         return
@@ -146,7 +156,7 @@ def _other(group: Group, name: str, service: Data, application: compose.Applicat
     more |= {"livenessProbe": running.probe(draft, service.get("healthcheck", {}))}
     more = {key: value for key, value in more.items() if value} | running.drain(draft, service, 3600)
     more |= {"replicas": _replicas(service)} if _replicas(service) != 1 else {}
-    if service.get("ports"):
+    if service.get("ports") or service.get("expose"):
         why = "a process gets no requests"
         draft.ask(where, f"the ports of {name}", why, "a score.yaml of its own, in another folder")
     _process(draft, name, "args" if keeps_entry and arguments else "command", arguments if keeps_entry and arguments else [*entry, *arguments], more)
@@ -191,6 +201,9 @@ def _finish(draft: Draft, main: Data) -> None:
         draft.variables.setdefault("HOME", "/tmp")  # they write there at each start
     if draft.source.below:
         mounts.check_sqlite(draft)
+    else:
+        why = "runs without root on a read-only file system"
+        draft.ask(place(main["image"]), "the image", why, "metadata.slipway.writable: {/PATH: 100Mi} for its folders")
 
 
 def _usual_migration(draft: Draft) -> None:

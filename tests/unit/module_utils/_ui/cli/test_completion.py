@@ -36,6 +36,10 @@ def offered(text):
     [
         ("p", "prod"),
         ("completion ", "bash zsh"),
+        ("in", "init"),
+        ("init ", ":files"),
+        ("init shop --ch", "--check"),
+        ("init shop --file ", ":files"),
         ("prod roll", "rollback rollout"),
         ("prod rollout --service shop a", "abort"),
         ("prod logs -f --since=2h s", "shop stock"),

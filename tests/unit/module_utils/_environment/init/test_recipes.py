@@ -1,0 +1,52 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Containerfile that ``init`` writes for each language."""
+
+import re
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import translate
+from support.application import Application
+
+FLASK = {"app.py": "app = Flask(__name__)\n"}
+NODE = {"package.json": '{"scripts": {"start": "node server.js"}}', "server.js": "app.listen(3000)"}
+MAIN = "package main\n"
+CASES = [
+    (FLASK | {"requirements.txt": "flask==3.1.0\ngunicorn==23.0.0\n"}, ["python:3.14", "-r requirements.txt", '"app:app"]']),
+    (FLASK | {"pyproject.toml": "gunicorn", "uv.lock": "", ".python-version": "3.12.4"}, ["python:3.12", "export --frozen"]),
+    ({"pyproject.toml": "", "poetry.lock": "", "src/a/m.py": "api = FastAPI()"}, ["poetry export", '"uvicorn", "a.m:api"']),
+    (NODE | {"package-lock.json": "{}"}, ["node:24", "npm ci", "EXPOSE 3000", 'CMD ["node", "server.js"]']),
+    (NODE | {"pnpm-lock.yaml": "", ".nvmrc": "v18"}, ["node:22", "pnpm install --frozen-lockfile"]),
+    ({"go.mod": "module a.io/b/v2\ngo 1.22\n", "main.go": MAIN}, ["golang:1.26", 'CMD ["b"]']),
+    ({"go.mod": "module a\n", "cmd/job/a.go": MAIN, "cmd/server/a.go": MAIN}, ["./cmd/job", 'CMD ["server"]']),
+    ({"pom.xml": "<java.version>17</java.version>"}, ["temurin:21-jre", "mvn"]),
+    ({"build.gradle.kts": "", "gradlew": ""}, ["temurin:25-jre", "gradlew"]),
+    ({"index.html": ""}, ["nginx", "score.yaml"]),
+    ({"package.json": '{"scripts": {"build": "vite build"}}', "yarn.lock": ""}, ["yarn run build", "/app/dist"]),
+]
+
+
+@pytest.mark.parametrize(("files", "wanted"), CASES, ids=[each[1][1] for each in CASES])
+def test_a_recipe(tmp_path, files, wanted):
+    app = Application.of(tmp_path, files).init()
+    port, text = app.score()["service"]["ports"]["http"]["targetPort"], (tmp_path / "shop/Containerfile").read_text()
+    assert [each for each in (*wanted, f"EXPOSE {port}\n") if each not in text] == []
+    assert re.search(r"(?m)^USER [1-9]", text.rpartition("FROM ")[2])
+    assert len(text.splitlines()) < 20
+    assert translate(text, "Containerfile").instructions
+    assert "**/.env\n" in (tmp_path / "shop/.containerignore").read_text()
+    assert "Check before" not in app.said
+
+
+@pytest.mark.parametrize(
+    ("files", "advice"),
+    [
+        (NODE, "npm install"),
+        (FLASK | {"requirements.txt": "flask\n"}, "pip freeze"),
+        (FLASK | {"pyproject.toml": ""}, "uv lock"),
+        ({"go.mod": "module a\nrequire b v1.0.0\n"}, "go mod tidy"),
+        ({"Gemfile": "", "package.json": "{}"}, "no recipe for Ruby"),
+    ],
+)
+def test_it_says_what_is_missing(tmp_path, files, advice):
+    assert advice in Application.of(tmp_path, files).init().said.partition("Check before you deploy")[2]
