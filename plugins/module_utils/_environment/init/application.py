@@ -13,7 +13,21 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, connections, dockerfile, images, interpolation, keys, mounts, procfile, recipes, service, variables
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import (
+    building,
+    commands,
+    compose,
+    connections,
+    dockerfile,
+    images,
+    interpolation,
+    keys,
+    mounts,
+    procfile,
+    recipes,
+    service,
+    variables,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, place
@@ -21,8 +35,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
+_OF_A_BUILD = ("context", "dockerfile", "target")
 _FOR_A_SERVER = {
-    images.PROXY: ("the gateway and a route take its place; routes serve no files", "a route with `path` for each location"),
+    images.PROXY: (
+        "the gateway and a route take its place; routes serve no files",
+        "a route with `path` for each location",
+    ),
     images.TOOL: ("is a tool for development, or the platform has one", "--keep {} makes it a service"),
     images.SERVER: (
         "the platform has no such resource",
@@ -48,7 +66,9 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     files = list(choices.files) or _compose_files(project)
     found = compose.read(project.folder, files, choices.profiles, project.hidden) if files else compose.Application()
     for name in (name for name in (*choices.keep, *choices.skip) if name not in found.services):
-        raise InvalidInput(f"there is no service `{name}`; {did_you_mean(name, found.services) or 'leave the option out'}")
+        raise InvalidInput(
+            f"there is no service `{name}`; {did_you_mean(name, found.services) or 'leave the option out'}",
+        )
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     groups = _groups(project, found, _kinds(project, found, choices), choices, name)
@@ -95,7 +115,8 @@ def _known(project: Project, each: Data) -> images.Known:
     file = project.folder.first(build["context"], *([build["dockerfile"]] if "dockerfile" in build else building.NAMES))
     image = dockerfile.read(project.folder.text(file), file, "", {}) if file else dockerfile.Image()
     known = images.known(image.base)
-    only_passes = known.kind == images.PROXY and each.get("depends_on") and not re.search(r"/html|/www|/srv|--from", image.steps)
+    has_site = re.search(r"/html|/www|/srv|--from", image.steps)
+    only_passes = known.kind == images.PROXY and each.get("depends_on") and not has_site
     return known if known.kind == images.RESOURCE or only_passes else images.UNKNOWN
 
 
@@ -130,7 +151,10 @@ def _server(project: Project, name: str, each: Data, known: images.Known, found:
         server.more["class"] = "persistent"
     scripts = [item for item in volumes if "initdb" in item.get("target", "") and item["type"] == "bind"]
     files = [file for item in scripts for file in project.folder.files if f"{file}/".startswith(f"{item['source']}/")]
-    created = re.findall(r'(?i)create extension (?:if not exists )?"?([a-z][\w-]*)', " ".join(map(project.folder.glance, files)))
+    created = re.findall(
+        r'(?i)create extension (?:if not exists )?"?([a-z][\w-]*)',
+        " ".join(map(project.folder.glance, files)),
+    )
     if known.type == "postgres" and (names := sorted({known.extension, *map(str.lower, created)} - {""})):
         server.more["params"] = {"extensions": names}
     if scripts or "build" in each:
@@ -142,25 +166,38 @@ def _server(project: Project, name: str, each: Data, known: images.Known, found:
 def _build_of(project: Project, each: Data, found: compose.Application, name: str) -> Data | None:
     """Return how a service is built: also if another service builds its image, or if the image is this folder's."""
     image = each.get("image", "")
-    others = [other["build"] for other in found.services.values() if image and other.get("image") == image and "build" in other]
+    builders = [other for other in found.services.values() if "build" in other]
+    others = [other["build"] for other in builders if image and other.get("image") == image]
     if "build" in each or others:
         return dict(each.get("build") or others[0])
     source = Source(project.folder, ".")
-    names = (name, project.folder.root.name, recipes.module(source).partition(".")[0], recipes.package(source).get("name"))
-    if images.name_of(image) in names and not images.known(image).kind and (source.language or source.first(*building.NAMES)):
+    names = (
+        name,
+        project.folder.root.name,
+        recipes.module(source).partition(".")[0],
+        recipes.package(source).get("name"),
+    )
+    can_build = source.language or source.first(*building.NAMES)
+    if images.name_of(image) in names and not images.known(image).kind and can_build:
         why = "is named like this application, so the folder is built instead"
         project.notes.append(Note(place(image), image, why, f"image: {unmarked(image)} in the container"))
         return {"context": "."}
     return None
 
 
-def _groups(project: Project, found: compose.Application, kinds: dict[str, str], choices: Choices, name: str) -> list[Group]:
+def _groups(
+    project: Project,
+    found: compose.Application,
+    kinds: dict[str, str],
+    choices: Choices,
+    name: str,
+) -> list[Group]:
     by_image: dict[tuple[str, ...], dict[str, Data]] = {}
     for key, each in found.services.items():
         if not kinds[key]:
             build = _build_of(project, each, found, name)
             each |= {"build": build} if build else {}
-            made = (build["context"], build.get("dockerfile", ""), build.get("target", "")) if build else (each["image"],)
+            made = tuple(build.get(key, "") for key in _OF_A_BUILD) if build else (each["image"],)
             by_image.setdefault(made, {})[key] = each
         elif kinds[key] in _FOR_A_SERVER:
             why, instead = _FOR_A_SERVER[kinds[key]]
@@ -182,7 +219,8 @@ def _check_images(by_image: dict[tuple[str, ...], dict[str, Data]], choices: Cho
         try:
             Reference.familiar(image)
         except InvalidInput:
-            what = f"needs the variable {found[1]}; set it in .env" if (found := MARK.search(image)) else "is no valid name"
+            found = MARK.search(image)
+            what = f"needs the variable {found[1]}; set it in .env" if found else "is no valid name"
             raise InvalidInput(f"{place(image)}: the image of {name} {what}") from None
         is_application = len(by_image) == 1 and any(each.get("ports") for each in members.values())
         if not is_application and not images.known(image).kind and members.keys().isdisjoint(choices.keep):
@@ -199,7 +237,9 @@ def _has_a_folder(project: Project, members: dict[str, Data], all_: list[dict[st
     for name, each in members.items():
         why = "is a second image from the same folder, which has a single score.yaml"
         watches = not each.get("ports") and context(members) in mounts.named(each)
-        project.notes.append(Note(place(name), name, why, "a score.yaml in another folder, if it must run", not watches))
+        project.notes.append(
+            Note(place(name), name, why, "a score.yaml in another folder, if it must run", not watches),
+        )
     return False
 
 
@@ -229,15 +269,20 @@ def _whole_folder(project: Project, found: compose.Application, choices: Choices
     if not (source.language or choices.dockerfile or source.first("Procfile", *building.NAMES)):
         more = f", or choose a profile of {', '.join(found.inactive)} by --profile" if found.inactive else ""
         raise InvalidInput(
-            f"{project.folder.root} has no application that init knows: no service of a compose file, no Dockerfile, no "
-            f"Procfile, and no source in Python, Node, Go, Java or HTML. Add a Dockerfile{more}"
+            f"{project.folder.root} has no application that init knows: none in a compose file, no Dockerfile, no "
+            f"Procfile, and no source in Python, Node, Go, Java or HTML. Add a Dockerfile{more}",
         )
     draft = Draft(project, name, ".", source)
     databases = [each for each in project.servers if each.type in ("postgres", "mysql")]
     if len({each.type for each in databases}) > 1:  # such a file offers a choice
         for each in [each for each in databases if each.type == "mysql"]:
             project.servers.remove(each)
-            draft.note(place(each.name), each.name, "the program gets PostgreSQL", "--skip with that service, for MySQL")
+            draft.note(
+                place(each.name),
+                each.name,
+                "the program gets PostgreSQL",
+                "--skip with that service, for MySQL",
+            )
     build = {"context": ".", **({"dockerfile": choices.dockerfile} if choices.dockerfile else {})}
     if not found.services:
         addons = re.search(r'"addons"\s*:\s*\[[^\]]*', source.text("app.json"))
@@ -247,7 +292,8 @@ def _whole_folder(project: Project, found: compose.Application, choices: Choices
 
 def _connect(group: Group, alone: bool) -> None:
     draft, members = group.draft, [group.main, *group.others.values()]
-    needed = [name.partition(":")[0] for each in members for name in (*each.get("depends_on", {}), *each.get("links", []))]
+    links = [link.partition(":")[0] for each in members for link in each.get("links", [])]
+    needed = [*(name for each in members for name in each.get("depends_on", {})), *links]
     for server in draft.project.servers:
         if alone or server.name in needed:
             draft.use(server)
@@ -256,7 +302,12 @@ def _connect(group: Group, alone: bool) -> None:
         if peer is not draft and peer.listens:
             draft.call(peer)
         elif peer is not draft:
-            draft.note(place(name) or draft.name, f"depends_on {name}", "services start together", "a retry in the program")
+            draft.note(
+                place(name) or draft.name,
+                f"depends_on {name}",
+                "services start together",
+                "a retry in the program",
+            )
 
 
 def _share(project: Project, drafts: Sequence[Draft]) -> None:
@@ -269,7 +320,7 @@ def _share(project: Project, drafts: Sequence[Draft]) -> None:
         if users:
             why = f"becomes a resource of type {server.type}: empty, with the platform's version, settings and login"
             why = why if server.hosts else f"is a resource of type {server.type}, because the source asks for one"
-            load = f"./slipway local load {users[0].name} --file DUMP brings your data" if server.type == "postgres" else ""
+            load = f"./slipway local load {users[0].name} --file DUMP" if server.type == "postgres" else ""
             project.notes.append(Note(place(server.name) or users[0].name, server.name, why, load))
         else:
             line = f"resources.{label(server.name)}: {{type: {server.type}}}"
@@ -288,7 +339,7 @@ def _notes(project: Project, found: compose.Application, groups: Sequence[Group]
     unread = [each for each in project.folder.files if each not in found.files]
     if others := [each for each in unread if re.fullmatch(r".*compose[^/]*(?:/[^/]*)?\.ya?ml", each)]:
         project.notes.append(Note("", ", ".join(others[:8]), "not read", "--file FILE takes another compose file"))
-    others = [each for each in unread if re.search(r"(?:Docker|Container)file[^/]*\Z", each) and each != "Containerfile"]
+    others = [each for each in unread if re.search(r"Dockerfile[^/]*\Z|/Containerfile\Z", each)]
     if others and any(group.draft.files for group in groups):
         project.notes.append(Note("", ", ".join(others[:8]), "not read", "--dockerfile FILE builds with one of them"))
     if not any("env_file" in each for each in members) and ".env" in unread:

@@ -9,12 +9,12 @@ import re
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, dockerfile, images, passwords, recipes
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
 
 NAMES = ("Containerfile", "Dockerfile", "dockerfile")
 _DEBUGGERS = (2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729)
@@ -46,7 +46,12 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
         return
     draft.image = dockerfile.read(text, file or "Containerfile", build.get("target", "") if file else "", arguments)
     if re.match(r"(?i)dev", target := build.get("target", "")):
-        draft.ask(place(target), f"the stage {target}", "seems to be for development", "build: {target: STAGE} for production")
+        draft.ask(
+            place(target),
+            f"the stage {target}",
+            "seems to be for development",
+            "build: {target: STAGE} for production",
+        )
     for name, value in draft.image.variables.items():
         draft.project.hidden.learn(name, value)
     _check_context(draft, joined(build["context"], ".env"))
@@ -59,7 +64,12 @@ def _arguments(draft: Draft, given: Data) -> dict[str, str]:
             why = "is a password, which an argument would leave in the image"
             draft.ask(place(name), f"build.args.{name}", why, f"RUN --mount=type=secret,id={name} in the Dockerfile")
         elif value is None or MARK.search(value) or not re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII):
-            draft.ask(place(name), f"build.args.{name}", "has no value", f"metadata.slipway.build.args: {{{name}: VALUE}}")
+            draft.ask(
+                place(name),
+                f"build.args.{name}",
+                "has no value",
+                f"metadata.slipway.build.args: {{{name}: VALUE}}",
+            )
         else:
             found[name] = value
     return found
@@ -68,7 +78,9 @@ def _arguments(draft: Draft, given: Data) -> dict[str, str]:
 def _check_context(draft: Draft, file: str) -> None:
     folder = draft.project.folder
     if draft.source.first(".env") and not any(name.endswith("ignore") for name in draft.files):
-        by_git = re.search(r"(?m)^[/*]*\.env\*?\s", draft.source.text(".gitignore") + "\n") and draft.source.first(".git")
+        by_git = re.search(r"(?m)^[/*]*\.env\*?\s", draft.source.text(".gitignore") + "\n") and draft.source.first(
+            ".git",
+        )
         if not by_git and not ignore.ignored(ignore.read(folder.path(draft.source.below)), ".env"):
             draft.ask("", file, "may get into the image, with its passwords", "the line .env in .dockerignore")
 
@@ -115,14 +127,25 @@ def ports(draft: Draft, service: Data, command: Sequence[str], serves: bool) -> 
         told = "PORT" in draft.source.reads or "PORT" in " ".join(command)
         found = [(images.known(draft.image.base).port or (0 if told else draft.source.port) or recipes.PORT, "TCP")]
         if not told and found[0][0] == recipes.PORT != draft.source.port:
-            draft.ask("", "the port", f"no file names it, so {recipes.PORT} is a guess", "targetPort: NUMBER in score.yaml")
+            draft.ask(
+                "",
+                "the port",
+                f"no file names it, so {recipes.PORT} is a guess",
+                "targetPort: NUMBER in score.yaml",
+            )
     draft.listens = sorted(dict.fromkeys(found), key=lambda each: (each[1] != "TCP", each[0] in (22, 443, 8443)))
     draft.routed = draft.routed and any(protocol == "TCP" for _, protocol in found)
     if draft.routed and not variable and ("PORT" in draft.source.reads or "PORT" in " ".join(command)):
         draft.variables["PORT"] = str(draft.listens[0][0])
     for port, _ in [each for each in draft.listens[1:] if each in published]:
-        line = f'resources.NAME: {{type: route, params: {{host: "${{resources.dns.host}}", port: {port}, path: /PATH}}}}'
+        params = f'{{host: "${{resources.dns.host}}", port: {port}, path: /PATH}}'
+        line = f"resources.NAME: {{type: route, params: {params}}}"
         draft.note(place(next(iter(service))).partition(":")[0], f"port {port}", "only the first gets a route", line)
     if draft.listens and draft.listens[0][0] < 1024:
         why = "only root may open it in some clusters"
-        draft.note(draft.name, f"port {draft.listens[0][0]}", why, "a port from 1024 on, in the program and as targetPort")
+        draft.note(
+            draft.name,
+            f"port {draft.listens[0][0]}",
+            why,
+            "a port from 1024 on, in the program and as targetPort",
+        )

@@ -16,13 +16,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 
 MIGRATION = re.compile(
     r"(?<![\w-])(?:migrate(?!:(?:make|status|rollback))|migrations?(?::run| up|:migrate)|db (?:upgrade|push)"
-    r"|db:prepare|alembic\b.* upgrade|goose\b.* up|liquibase\b.* update|dbmate\b.* up)\b"
+    r"|db:prepare|alembic\b.* upgrade|goose\b.* up|liquibase\b.* update|dbmate\b.* up)\b",
 )
-_OF_THE_BUILD = re.compile(r"\b(?:collectstatic|compilemessages|translate compile|assets:precompile|npm (?:ci|install))\b")
+_OF_THE_BUILD = re.compile(
+    r"\b(?:collectstatic|compilemessages|translate compile|assets:precompile|npm (?:ci|install))\b",
+)
 _STEP = re.compile(r"""((?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|&(?!&)|[^'"\\;&\n])+)(&&|;|\n|\Z)""", re.DOTALL)
 _COMPOUND = re.compile(r"(?:\A|[;&\n])\s*(?:if|while|until|for|case|cd|export|source|\.|[({])\s|\|\|")
 _OF_A_SHELL = re.compile(r"[;&|<>*$`(~\n]|\A\w+=|\s#")
-_PORT = re.compile(r"(?:(?:--port|(?<!\S)-p|server\.port)[ =]|(?:0\.0\.0\.0|\[::\]|[ =]):|\bPORT(?:=|:-))([0-9]{2,5})\b")
+_PORT = re.compile(
+    r"(?:(?:--port|(?<!\S)-p|server\.port)[ =]|(?:0\.0\.0\.0|\[::\]|[ =]):|\bPORT(?:=|:-))([0-9]{2,5})\b",
+)
 _GAP = "\x01"
 """Joins the words of a command, so that one expression finds an option with its value."""
 _VALUE = r"""(?P<value>(?<=\x01)[^\x01]+|"[^"\x01]*"|'[^'\x01]*'|[^\s\x01;&|"']+)"""
@@ -39,7 +43,9 @@ _URL = re.compile(r"(?:jdbc:)?[a-z][a-z0-9+]*://[^\s\x01\"']+")
 def split(value: str | Sequence[str] | None) -> list[str]:
     """Return the words of a command in a compose file. Compose starts no shell for it."""
     try:
-        return [Word(each, place(value)) for each in shlex.split(value)] if isinstance(value, str) else list(value or ())
+        if isinstance(value, str):
+            return [Word(each, place(value)) for each in shlex.split(value)]
+        return list(value or ())
     except ValueError:
         raise InvalidInput(f"{place(value)}: a quote in the command is not closed; close it") from None
 
@@ -131,6 +137,8 @@ def carried(draft: Draft, words: Sequence[str]) -> list[str]:
             return found[0]
         return found[0][: found.start("value") - found.start()] + variable(name, draft.secret(name))
 
+    if "\xa0" in "".join(words):
+        draft.ask(where, "the command", "has a no-break space, which does not separate words", "a plain space")
     text = _URL.sub(lambda found: translated("COMMAND_URL", found[0]), _GAP.join(words))
     text = MARK.sub(lambda found: translated(found[1], found[0]), text)
     for pattern in _LOGINS:

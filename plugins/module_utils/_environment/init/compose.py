@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Join compose files to one application. Source: the Compose specification, "Merge", "extends", "Include", "Profiles"."""
+"""Join compose files. Source: the Compose specification, "Merge", "extends", "Include" and "Profiles"."""
 
 from __future__ import annotations
 
@@ -113,7 +113,9 @@ class _Reader:
     def _layers(self, file: str, base: str, values: Mapping[str, str]) -> list[compose_file.Layer]:
         self.files.append(file)
         if len(self.files) > COMPOSE_FILES.most:
-            raise InvalidInput(f"{file}: there are more than {COMPOSE_FILES.most} {COMPOSE_FILES.what}; {COMPOSE_FILES.advice}")
+            raise InvalidInput(
+                f"{file}: there are more than {COMPOSE_FILES.most} {COMPOSE_FILES.what}; {COMPOSE_FILES.advice}",
+            )
         return compose_file.read(self.folder, file, base, values, self.hidden)
 
     def _included(self, item: Any, base: str, values: Mapping[str, str]) -> Data:

@@ -8,9 +8,9 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft, Server
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ _KEYWORDS = {"data source": "host", "user id": "username", "uid": "username"}
 _LOCAL = ("localhost", "127.0.0.1", "0.0.0.0", "host.docker.internal", "")
 _URL = re.compile(
     r"(?P<jdbc>jdbc:|r2dbc:)?(?P<scheme>[a-z][a-z0-9]*)(?P<driver>\+\w+)?://(?:\S*@)?(?P<host>[\w.\ue000\ue001-]*)"
-    r"(?::[\w\ue000\ue001]*)?(?P<path>/[^?\s]*)?(?:\?(?P<query>\S*))?"
+    r"(?::[\w\ue000\ue001]*)?(?P<path>/[^?\s]*)?(?:\?(?P<query>\S*))?",
 )
 _GO = re.compile(r"\S*@tcp\((?P<host>[\w.-]+)(?::\w+)?\)/[^?]*(?P<query>\?.*)?")
 _OF_THE_LOGIN = re.compile(r"(?i)ssl|tls|user|pass|pwd|token|secret|\ue000")
@@ -128,7 +128,11 @@ def _url(draft: Draft, server: Server, found: re.Match[str]) -> str:
     elif server.type == "redis" and re.fullmatch(r"/[1-9][0-9]?", path):
         start = _formed(draft, server, f"redis{place}{path}")
     elif server.type in ("postgres", "mysql") and (found["driver"] or found["jdbc"] or found["scheme"] not in _PLAIN):
-        start = _formed(draft, server, f"{found['jdbc'] or ''}{found['scheme']}{found['driver'] or ''}{place}/{{database}}")
+        start = _formed(
+            draft,
+            server,
+            f"{found['jdbc'] or ''}{found['scheme']}{found['driver'] or ''}{place}/{{database}}",
+        )
     else:
         start = draft.output(server, "uri")
     has_query = "?" in start or (server.type == "postgres" and start.endswith(".uri}"))
@@ -225,9 +229,12 @@ def _spring(draft: Draft, server: Server) -> dict[str, str]:
     if server.type in ("postgres", "mysql"):
         found = {f"SPRING_DATASOURCE_{each.upper()}": draft.output(server, each) for each in ("username", "password")}
         profiles = [re.search(rf"/application-({KINDS[server.type].schemes})\.", name) for name in draft.source.files]
-        chosen = {"SPRING_PROFILES_ACTIVE": each[1] for each in profiles if each}
+        chosen = next(({"SPRING_PROFILES_ACTIVE": each[1]} for each in profiles if each), {})
         return {"SPRING_DATASOURCE_URL": jdbc(draft, server), **found, **chosen}
-    outputs = {"redis": ("host", "port", "username", "password"), "amqp": ("host", "port", "username", "password", "vhost")}
+    outputs = {
+        "redis": ("host", "port", "username", "password"),
+        "amqp": ("host", "port", "username", "password", "vhost"),
+    }
     names = {each: f"{prefix}_{each.upper().replace('VHOST', 'VIRTUAL_HOST')}" for each in outputs.get(server.type, ())}
     return {name: draft.output(server, each) for each, name in names.items()}
 

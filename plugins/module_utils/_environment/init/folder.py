@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import posixpath
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -78,6 +79,9 @@ class Folder:
         found = text_in(self.path(name), APPLICATION)
         if isinstance(found, Problem):
             raise refuse([replace(found, file=name)])
+        if stray := re.search(r"[\x00-\x08\x0e-\x19\x1b-\x1f]", found):
+            line = found.count("\n", 0, stray.start()) + 1
+            raise refuse([Problem(name, line, 1, "", f"has the control character {stray[0]!r}", "remove it")])
         return found
 
     def glance(self, name: str) -> str:

@@ -57,7 +57,8 @@ def find(inventory: Path) -> Listing | None:
 
 
 def lines(items: Sequence[Data], indent: str = "  ") -> list[str]:
-    return [f"{indent}{'  ' if at else '- '}{key}: {flow(value)}" for item in items for at, (key, value) in enumerate(item.items())]
+    pairs = [(at, key, value) for item in items for at, (key, value) in enumerate(item.items())]
+    return [f"{indent}{'  ' if at else '- '}{key}: {flow(value)}" for at, key, value in pairs]
 
 
 def added(listing: Listing, items: Sequence[Data]) -> str:

@@ -33,7 +33,7 @@ CARRIED = frozenset(
         + _below("healthcheck", "test disable start_period start_interval")
         + _below("ports", "target published protocol")
         + _below("volumes", "type source target read_only volume volume.subpath tmpfs tmpfs.size")
-    ).split()
+    ).split(),
 )
 
 
@@ -47,6 +47,9 @@ class Reason:
     matters: bool = False
 
 
+_OF_THE_BUILDER = """
+ssh additional_contexts network entitlements platforms privileged extra_hosts isolation shm_size ulimits
+"""
 REASONS = (
     Reason("/version", "Compose ignores it, too"),
     Reason("restart deploy.restart_policy", "a container is always restarted"),
@@ -56,7 +59,11 @@ REASONS = (
     Reason("depends_on.*.restart depends_on.*.required", "services start together, so retry the connection"),
     Reason(_below("ports", "name mode host_ip app_protocol"), "the gateway publishes the ports"),
     Reason(_below("healthcheck", "interval timeout retries"), "the times of a probe are fixed"),
-    Reason("pull_policy pull_refresh_after", "images.lock.yml notes the digest", "./slipway local deploy --refresh all"),
+    Reason(
+        "pull_policy pull_refresh_after",
+        "images.lock.yml notes the digest",
+        "./slipway local deploy --refresh all",
+    ),
     Reason(
         _below("deploy", "update_config rollback_config"),
         "an update is rolling, and is undone if it fails",
@@ -72,8 +79,7 @@ REASONS = (
     Reason("build.dockerfile_inline", "a build reads a file", "its text in a Containerfile", True),
     Reason("build.secrets", "a build takes a secret by its name", "metadata.slipway.build.secrets: [NAME]", True),
     Reason(
-        _below("build", "ssh additional_contexts network entitlements platforms privileged extra_hosts isolation")
-        + _below("build", "shm_size ulimits"),
+        _below("build", _OF_THE_BUILDER),
         "a build gets only its folder, and has the builder's settings",
         "COPY in the Containerfile for the files that it needs",
         True,
@@ -82,7 +88,12 @@ REASONS = (
         _below("build", "tags cache_from cache_to no_cache pull sbom provenance"),
         "Slipway tags and caches images, and lists their contents",
     ),
-    Reason("env_file.format", "the file is read with quotes and interpolation", "a value with `$` in single quotes", True),
+    Reason(
+        "env_file.format",
+        "the file is read with quotes and interpolation",
+        "a value with `$` in single quotes",
+        True,
+    ),
     Reason(
         "volumes_from",
         "a service names its own volumes",
@@ -90,11 +101,16 @@ REASONS = (
         True,
     ),
     Reason(
-        _below("volumes", "consistency bind image volume.labels volume.nocopy tmpfs.mode")
-        + _below("/volumes.*", "name driver driver_opts labels"),
+        "volumes.consistency volumes.bind volumes.image volumes.volume.labels volumes.volume.nocopy "
+        "volumes.tmpfs.mode /volumes.*.name /volumes.*.driver /volumes.*.driver_opts /volumes.*.labels",
         "the cluster provides the volumes, and each starts empty",
     ),
-    Reason("/volumes.*.external", "the volume is new and empty", "./slipway local run SERVICE -- COMMAND to fill it", True),
+    Reason(
+        "/volumes.*.external",
+        "the volume is new and empty",
+        "./slipway local run SERVICE -- COMMAND to fill it",
+        True,
+    ),
     Reason(
         _below("/secrets.*", "name external labels driver driver_opts template_driver"),
         "the environment's store keeps the secrets",
@@ -125,8 +141,7 @@ REASONS = (
     ),
     Reason("pid ipc uts cgroup cgroup_parent use_api_socket", "a pod shares nothing with its node", matters=True),
     Reason(
-        "devices device_cgroup_rules gpus runtime isolation "
-        + _below("deploy.resources.reservations", "devices generic_resources"),
+        "devices device_cgroup_rules gpus runtime isolation deploy.resources.reservations.devices deploy.resources.reservations.generic_resources",
         "a pod gets no devices, and the node's runtime",
         matters=True,
     ),
@@ -144,7 +159,12 @@ REASONS = (
         "mem_swappiness oom_kill_disable oom_score_adj deploy.resources.limits.pids",
         "the node decides",
     ),
-    Reason("post_start pre_stop", "a container has no hooks", "the step in the program, at its start or on SIGTERM", True),
+    Reason(
+        "post_start pre_stop",
+        "a container has no hooks",
+        "the step in the program, at its start or on SIGTERM",
+        True,
+    ),
 )
 LEFT = {key: reason for reason in REASONS for key in reason.keys.split()}
 _PARENTS = {key[:at] for key in (*CARRIED, *LEFT) for at, sign in enumerate(key) if sign == "."}

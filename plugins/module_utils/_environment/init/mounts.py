@@ -67,7 +67,8 @@ def of_image(draft: Draft, service: Data) -> None:
     base = images.known(draft.image.base)
     found += base.writable if base.kind != images.BASE or "apache" in draft.image.base else ()
     if base.kind != images.PROXY:
-        found += [path for name, paths in _OF_FRAMEWORKS.items() if draft.source.needs(f"{name}(?=[\"'])") for path in paths]
+        for name, paths in _OF_FRAMEWORKS.items():
+            found += paths if draft.source.needs(f"{name}(?=[\"'])") else ()
     for path in found:
         writable(draft, path)
 
@@ -83,11 +84,21 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
     source, target, where = item.get("source", ""), joined("/", item.get("target", "")), place(item.get("target"))
     more = {"class": "shared"} if several or shared else {}
     if MARK.search(source + target) or target == "/" or item["type"] not in ("bind", "volume", "tmpfs"):
-        draft.ask(where, "the volume", "has no known source and target", 'volumes: {/PATH: {source: "${resources.NAME}"}}')
+        draft.ask(
+            where,
+            "the volume",
+            "has no known source and target",
+            'volumes: {/PATH: {source: "${resources.NAME}"}}',
+        )
     elif _OF_PACKAGES.fullmatch(target):
         draft.note(where, target, "a volume would hide the packages of the image")
     elif item["type"] == "bind" and leaves(source):
-        draft.ask(where, target, "is outside the folder, and a pod shares nothing with its node", "COPY in the Containerfile")
+        draft.ask(
+            where,
+            target,
+            "is outside the folder, and a pod shares nothing with its node",
+            "COPY in the Containerfile",
+        )
     elif item["type"] == "bind" and draft.project.folder.is_file(source) and not _is_copied(draft, source, target):
         _config(draft, item, {"file": source})
     elif item["type"] == "tmpfs" or _PASSING.fullmatch(target):
@@ -98,20 +109,23 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
     else:
         name = posixpath.basename(source or target)
         _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
-        if draft.source.below and any(f"{joined(draft.image.workdir, each)}/".startswith(f"{target}/") for each in draft.source.files):
+        if any(f"{joined(draft.image.workdir, each)}/".startswith(f"{target}/") for each in draft.source.files):
             draft.note(where, target, "the volume starts empty, and hides the image's files there")
 
 
 def _is_copied(draft: Draft, source: str, target: str) -> bool:
     """Tell whether a mount only shows a file of the source where the image has it anyway."""
-    return bool(draft.source.below) and target == joined(draft.image.workdir, posixpath.relpath(source, draft.source.below))
+    return bool(draft.source.below) and target == joined(
+        draft.image.workdir,
+        posixpath.relpath(source, draft.source.below),
+    )
 
 
 def _is_data(draft: Draft, source: str, item: Data) -> bool:
     """A folder of the project holds data if it is empty, or is named so."""
     files = [each for each in draft.project.folder.below(source) if not posixpath.basename(each).startswith(".")]
     is_named = re.fullmatch(r"[._]?(?:.*[_-])?(?:data|uploads|media|storage)", posixpath.basename(source))
-    is_empty = not files and not (draft.project.folder.is_folder(source) and any(draft.project.folder.path(source).glob("[!.]*")))
+    is_empty = not files and not any(draft.project.folder.path(source).glob("[!.]*"))
     is_file = re.search(r"\w\.\w+\Z", source) and not draft.project.folder.is_folder(source)
     return item.get("read_only", "").lower() != "true" and bool(is_named or is_empty) and not is_file
 

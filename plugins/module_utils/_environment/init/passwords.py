@@ -12,11 +12,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 
 _NAME = re.compile(
     r"PASSW(?:OR)?D|PASSPHRASE|SECRET|TOKEN(?!I)|CREDENTIAL|(?:API|ACCESS|PRIVATE|MASTER|REQUIRE|DB)(?:KEY|PASS)"
-    r"|(?<![A-Z])(?:PASS|PWD|PW|PIN|KEYS?|SALT|PEPPER)(?![A-Z])|(?<![A-Z])AUTH\Z"
+    r"|(?<![A-Z])(?:PASS|PWD|PW|PIN|KEYS?|SALT|PEPPER)(?![A-Z])|(?<![A-Z])AUTH\Z",
 )
 _ABOUT_ONE = re.compile(
     r"PUBLIC|PUBLISHABLE|_(?:FILE|PATH|DIR|URL|URI|ENDPOINT|HOST|PORT|LENGTH|SIZE|TTL|TIMEOUT|LIFETIME|SECONDS|MINUTES"
-    r"|HOURS|DAYS|EXPIR[A-Z]*(?:_IN)?|ENABLED|REQUIRED|ALGORITHM|TYPE|NAME|HEADER|PREFIX|METHOD|POLICY|ROUNDS)\Z"
+    r"|HOURS|DAYS|EXPIR[A-Z]*(?:_IN)?|ENABLED|REQUIRED|ALGORITHM|TYPE|NAME|HEADER|PREFIX|METHOD|POLICY|ROUNDS)\Z",
 )
 """Names of settings about a password."""
 _SWITCHES = ("", "true", "false", "yes", "no", "on", "off", "0", "1", "none", "null")

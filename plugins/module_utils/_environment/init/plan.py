@@ -58,7 +58,8 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
     folder = project.folder
     fresh = [each for each in drafts if not folder.has(joined(each.folder, FILE_NAME))]
     texts = {each.folder: score_text.text(each) for each in drafts}
-    same = [each for each in drafts if each in fresh or folder.text(joined(each.folder, FILE_NAME)) == texts[each.folder]]
+    old = {each: folder.text(joined(each.folder, FILE_NAME)) for each in drafts if each not in fresh}
+    same = [each for each in drafts if old.get(each) in (None, texts[each.folder])]
     items = [_item(project_dir, each, each in same) for each in drafts]
     new = {folder.path(name): text for each in fresh for name, text in each.files.items()}
     new |= {folder.path(joined(each.folder, FILE_NAME)): texts[each.folder] for each in fresh}
@@ -75,7 +76,7 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         missing,
         (listing.path, text) if listing and text else None,
         [] if text else missing,
-        [(each.name, name if name in score_text.secrets(each) else each.own[name]) for each in same for name in each.own],
+        [(each.name, name) for each in same for name in score_text.to_set(each)],
         [replace(each, what=_public(project, each.what), instead=_public(project, each.instead)) for each in notes],
     )
 
@@ -94,8 +95,9 @@ def _item(project_dir: Path, draft: Draft, is_ours: bool) -> Data:
             raise refuse(problems)
         metadata = document.data.get("metadata") if isinstance(document.data, dict) else None
         name = str(metadata.get("name")) if isinstance(metadata, dict) else name
-    near = path.is_relative_to(project_dir.resolve().parent) and project_dir.resolve().parent.parent.name
-    source = os.path.relpath(path, project_dir.resolve()) if near or path.is_relative_to(project_dir.resolve()) else str(path)
+    project = project_dir.resolve()
+    near = path.is_relative_to(project.parent) and project.parent.name  # such as ../shop, which a team can share
+    source = os.path.relpath(path, project) if near or path.is_relative_to(project) else str(path)
     if re.search(r"\{[{%#]|\A~|\.ya?ml\Z", source):
         raise InvalidInput(f"an inventory would take {source} for a template, a home or a file; rename the folder")
     return {"name": name, "source": source, **draft.item}
@@ -108,7 +110,9 @@ def _check(project_dir: Path, items: Sequence[Data], new: dict[Path, str]) -> No
         service_info.gather(items, "check", "localhost", project_dir, unwritten=unwritten)
     except InvalidInput as error:
         hint = "Change that part of the application, or leave its service out with --skip"
-        raise InvalidInput(f"nothing is written, because the first check would refuse it: {error.message}\n{hint}") from None
+        raise InvalidInput(
+            f"nothing is written, because the first check would refuse it: {error.message}\n{hint}",
+        ) from None
 
 
 def _is_listed(project_dir: Path, listed: Sequence[Data], item: Data) -> bool:
@@ -119,7 +123,9 @@ def _is_listed(project_dir: Path, listed: Sequence[Data], item: Data) -> bool:
         return True
     for other in (each for each in listed if each.get("name") == item["name"]):
         if "{{" not in str(other.get("source")):
-            raise InvalidInput(f"the inventory has another service {item['name']}, in {other.get('source')}; add --name NAME")
+            raise InvalidInput(
+                f"the inventory has another service {item['name']}, in {other.get('source')}; add --name NAME",
+            )
         return True
     return False
 
@@ -133,4 +139,6 @@ def apply(plan: Plan) -> None:
         if plan.edit:
             files.write(*plan.edit, stat.S_IMODE(plan.edit[0].stat().st_mode))
     except OSError as error:
-        raise CommandFailed(f"{error.filename} can't be written: {error.strerror}; remove the cause, and repeat") from None
+        raise CommandFailed(
+            f"{error.filename} can't be written: {error.strerror}; remove the cause, and repeat",
+        ) from None

@@ -62,7 +62,12 @@ def write(draft: Draft, port: int, has_command: bool) -> str:
     if recipe.start and not has_command:
         lines.append(f"CMD {json.dumps(recipe.start)}")
     elif not recipe.serves and not has_command:
-        draft.ask("", "the program", "init can't tell how it starts", 'CMD ["PROGRAM", "ARGUMENT"] in the Containerfile')
+        draft.ask(
+            "",
+            "the program",
+            "init can't tell how it starts",
+            'CMD ["PROGRAM", "ARGUMENT"] in the Containerfile',
+        )
     if not draft.source.first(".containerignore", ".dockerignore"):
         draft.files[joined(draft.folder, ".containerignore")] = _IGNORED
     text = draft.files[joined(draft.folder, "Containerfile")] = "\n".join(lines) + "\n"
@@ -92,8 +97,21 @@ def _python(draft: Draft, port: int) -> _Recipe:
     lines = [f"FROM {base}", "WORKDIR /app"]
     if lock := source.first(*_EXPORTS):
         tool, export = _EXPORTS[lock]
-        before = [f"FROM {base} AS lock", f"{_PIP} {tool}", "WORKDIR /app", "COPY . .", f"RUN {export} > /requirements.txt"]
-        lines = [*before, "", *lines, "COPY --from=lock /requirements.txt /", f"{_PIP} -r /requirements.txt", "COPY . ."]
+        before = [
+            f"FROM {base} AS lock",
+            f"{_PIP} {tool}",
+            "WORKDIR /app",
+            "COPY . .",
+            f"RUN {export} > /requirements.txt",
+        ]
+        lines = [
+            *before,
+            "",
+            *lines,
+            "COPY --from=lock /requirements.txt /",
+            f"{_PIP} -r /requirements.txt",
+            "COPY . .",
+        ]
     elif lock := source.first("requirements.lock", "requirements.txt"):
         text = source.text(lock)
         lines += ["COPY . ." if re.search(r"(?m)^(?:-[rce]|\.)", text) else f"COPY {lock} .", f"{_PIP} -r {lock}"]
@@ -103,7 +121,12 @@ def _python(draft: Draft, port: int) -> _Recipe:
     else:
         lines += ["COPY . .", *([f"{_PIP} ."] if source.first("pyproject.toml") else [])]
         if source.first("pyproject.toml", "Pipfile"):
-            draft.ask("", "the folder", _UNLOCKED, "run `uv lock` or `pipenv lock`, remove the Containerfile and repeat init")
+            draft.ask(
+                "",
+                "the folder",
+                _UNLOCKED,
+                "run `uv lock` or `pipenv lock`, remove the Containerfile and repeat init",
+            )
     if source.needs("psycopg2(?!-binary)|mysqlclient|uwsgi"):
         lines = [line.replace("-slim", "") for line in lines]  # these are compiled
     lines.append("ENV PYTHONUNBUFFERED=1 PYTHONPATH=/app" + (":/app/src" if source.first("src") else ""))
@@ -116,7 +139,8 @@ def _python_start(source: Source, port: int) -> list[str]:
     made = re.compile(r"(?m)^(\w+)(?:: \w+)? = (?:\w+\.)?(get_wsgi_application|Flask|create_app|FastAPI|Starlette)\(")
     found = [(name, each) for name, text in source.code.items() if name.endswith(".py") and (each := made.search(text))]
     for name, each in found[:1]:
-        module = f"{name.removeprefix('src/').removesuffix('.py').removesuffix('/__init__').replace('/', '.')}:{each[1]}"
+        file = name.removeprefix("src/").removesuffix(".py").removesuffix("/__init__")
+        module = f"{file.replace('/', '.')}:{each[1]}"
         if each[2] in ("FastAPI", "Starlette"):
             return ["uvicorn", module, "--host=0.0.0.0", f"--port={port}", "--forwarded-allow-ips=*"]
         if source.needs("gunicorn"):
@@ -141,7 +165,7 @@ def scripts(source: Source) -> dict[str, str]:
     return {name: text for name, text in found.items() if isinstance(text, str)} if isinstance(found, dict) else {}
 
 
-def _node(draft: Draft, port: int) -> _Recipe:
+def _node(draft: Draft, _port: int) -> _Recipe:
     source, own = draft.source, scripts(draft.source)
     named = source.text(source.first(".nvmrc", ".node-version")) or str(package(source).get("engines", ""))
     base = _IMAGES["node"].format(_version(draft, named, r"(?:\Av?|'node': '[~^]?)([0-9]{2})\b"))
@@ -157,10 +181,14 @@ def _node(draft: Draft, port: int) -> _Recipe:
     plain = tool == "npm" and not own.keys() & {"postinstall", "prepare"} and "workspaces" not in package(source)
     plain = plain and not source.first("npm-shrinkwrap.json", ".npmrc", "prisma") and '"file:' not in source.packages
     install += " --omit=dev" if plain and "build" not in own else ""
-    lines = ["WORKDIR /app", *(["COPY package*.json ./", f"RUN {install}", "COPY . ."] if plain else ["COPY . .", f"RUN {install}"])]
+    lines = [
+        "WORKDIR /app",
+        *(["COPY package*.json ./", f"RUN {install}", "COPY . ."] if plain else ["COPY . .", f"RUN {install}"]),
+    ]
     lines += [f"RUN {tool} run build"] if "build" in own else []
     start = own.get("start", "")
-    if "build" in own and source.needs("vite|react-scripts|astro") and re.fullmatch(r"(?:(?:vite|react-scripts|astro).*)?", start):
+    has_server = start and not start.startswith(("vite", "react-scripts", "astro"))
+    if "build" in own and source.needs("vite|react-scripts|astro") and not has_server:
         built = f"COPY --from=build /app/{'build' if source.needs('react-scripts') else 'dist'}"
         return _nginx([f"FROM {base} AS build", *lines, ""], built)
     lines = [f"FROM {base}", *lines, "ENV NODE_ENV=production PATH=/app/node_modules/.bin:$PATH"]
@@ -182,10 +210,16 @@ def _go(draft: Draft, _port: int) -> _Recipe:
     mains = list(dict.fromkeys(each for each in folders if re.fullmatch(r"(?:cmd(?:/[\w-]+)?)?", each)))
     mains.sort(key=lambda each: (each != "", posixpath.basename(each) not in ("server", "web", "api", draft.name)))
     if "require" in source.text("go.mod") and not source.first("go.sum"):
-        draft.ask("", "go.mod", "has no go.sum, without which Go does not build", "run `go mod tidy`, and commit go.sum")
+        draft.ask(
+            "",
+            "go.mod",
+            "has no go.sum, without which Go does not build",
+            "run `go mod tidy`, and commit go.sum",
+        )
     packages = " ".join(f"./{each}".rstrip("/") for each in mains) or "./..."
     lines = [f"FROM {_IMAGES['go'].format(version)} AS build", "WORKDIR /src"]
-    lines += [] if source.first("vendor") or "=> ." in source.text("go.mod") else ["COPY go.* ./", "RUN go mod download"]
+    if not source.first("vendor") and "=> ." not in source.text("go.mod"):
+        lines += ["COPY go.* ./", "RUN go mod download"]
     lines += ["COPY . .", f"RUN CGO_ENABLED=0 go build -trimpath -tags timetzdata -o /out/ {packages}", ""]
     lines += [f"FROM {_IMAGES['small']}", "WORKDIR /app", "COPY --from=build /out/ bin/"]
     assets = ("templates", "views", "static", "public", "assets", "migrations")

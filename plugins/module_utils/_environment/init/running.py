@@ -18,14 +18,17 @@ _MEMORY = {"Java": "768Mi", "Node": "512Mi", "Python": "512Mi", "Ruby": "512Mi",
 _SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
 _NUMBER = r"[0-9]{1,15}(?:\.[0-9]+)?"
 _REQUEST = re.compile(
-    r"(?:\A|[\s'\"])(?P<scheme>https?://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])(?::(?P<port>[0-9]{1,5}|\$\{?PORT\S*?))?"
-    r"(?P<path>/[^\s'\"|;&$]*)?(?=[\s'\"]|\Z)"
+    r"(?:\A|[\s'\"])(?P<scheme>https?://)?(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])"
+    r"(?::(?P<port>[0-9]{1,5}|\$\{?PORT\S*?))?"
+    r"(?P<path>/[^\s'\"|;&$]*)?(?=[\s'\"]|\Z)",
 )
 _MORE_THAN_GET = re.compile(r"grep|\s(?:-H|--header|-X|-d|--data)\b|&&")
 
 
 def seconds(text: str | None) -> int:
-    return math.ceil(sum(float(count) * _SECONDS[unit] for count, unit in re.findall(rf"({_NUMBER})(us|ms|s|m|h)", text or "")))
+    return math.ceil(
+        sum(float(count) * _SECONDS[unit] for count, unit in re.findall(rf"({_NUMBER})(us|ms|s|m|h)", text or "")),
+    )
 
 
 def size(text: str | None) -> str:
@@ -78,12 +81,18 @@ def probe(draft: Draft, check: Data) -> Data:
     where, line = place(words[0]), " ".join(words)
     if commands.has_password(draft, words):
         why = "has a password or an unknown variable, which a probe can't have"
-        draft.ask(where, "the healthcheck", why, "readinessProbe: {httpGet: {path: /PATH, port: PORT}}, without a login")
+        draft.ask(
+            where,
+            "the healthcheck",
+            why,
+            "readinessProbe: {httpGet: {path: /PATH, port: PORT}}, without a login",
+        )
         return {}
     found = _REQUEST.search(line)
     if found and re.search(r"\b(?:curl|wget)\b", line) and not _MORE_THAN_GET.search(line):
         secure, named = found["scheme"] == "https://", found["port"] or ""
-        port = int(named) if named.isdecimal() else draft.listens[0][0] if named and draft.listens else 443 if secure else 80
+        usual = draft.listens[0][0] if named and draft.listens else 443 if secure else 80
+        port = int(named) if named.isdecimal() else usual
         return {"httpGet": {"path": found["path"] or "/", "port": port, **({"scheme": "HTTPS"} if secure else {})}}
     return {"exec": {"command": ["sh", "-c", line] if kind == "CMD-SHELL" else words}}
 
@@ -94,7 +103,12 @@ def probes(draft: Draft, service: Data) -> None:
         draft.note(place(listed(draft.image.health["test"])[0]), f"HEALTHCHECK --{key}", LEFT[f"healthcheck.{key}"].why)
     found = probe(draft, check) or ({} if check else _usual(draft))
     if not found and draft.listens and all(protocol == "UDP" for _, protocol in draft.listens):
-        draft.ask("", "the UDP ports", "need a probe", "service.ports, and readinessProbe: {exec: {command: [PROGRAM]}}")
+        draft.ask(
+            "",
+            "the UDP ports",
+            "need a probe",
+            "service.ports, and readinessProbe: {exec: {command: [PROGRAM]}}",
+        )
         draft.listens = []
     elif not found and draft.routed:
         line = f"readinessProbe: {{httpGet: {{path: {draft.source.health or '/PATH'}, port: {draft.listens[0][0]}}}}}"

@@ -11,10 +11,25 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import visible
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
 
-_PLAIN = re.compile(r"(?!(?:true|false|null|yes|no|on|off|y|n)\Z)[a-z/_][\w./-]*|[0-9]+(?:Mi|Gi|m)|\.|\.env", re.IGNORECASE | re.ASCII)
+_PLAIN = re.compile(
+    r"(?!(?:true|false|null|yes|no|on|off|y|n)\Z)[a-z/_][\w./-]*|[0-9]+(?:Mi|Gi|m)|\.|\.env",
+    re.IGNORECASE | re.ASCII,
+)
 _LISTED = re.compile(r"[A-Za-z](?:[A-Za-z0-9_]{0,50}[A-Za-z0-9])?")
 _ORDER = ("image", "command", "args", "variables", "files", "volumes", "readinessProbe", "resources")
-_OPEN = ("", "metadata", "slipway", "service", "ports", "containers", "web", "variables", "processes", "files", "volumes")
+_OPEN = (
+    "",
+    "metadata",
+    "slipway",
+    "service",
+    "ports",
+    "containers",
+    "web",
+    "variables",
+    "processes",
+    "files",
+    "volumes",
+)
 _WIDTH = 100
 
 
@@ -24,6 +39,12 @@ def secrets(draft: Draft) -> list[str]:
     uses = {name: f"${{resources.{resource}.value}}" for name, resource in draft.own.items() if _LISTED.fullmatch(name)}
     found = [name for name, text in uses.items() if draft.variables.get(name) == text and texts.count(text) == 1]
     return [name for name in found if draft.own[name] == name.lower().replace("_", "-")]
+
+
+def to_set(draft: Draft) -> list[str]:
+    """Return the names by which people set the secrets."""
+    listed = secrets(draft)
+    return [name if name in listed else resource for name, resource in draft.own.items()]
 
 
 def data(draft: Draft) -> Data:

@@ -64,7 +64,8 @@ def _program(draft: Draft, service: Data) -> list[str]:
 def describe(group: Group, application: compose.Application, users: Counter[str]) -> None:
     draft, main = group.draft, group.main
     lasting = [each for name, each in group.others.items() if not _migrates(draft, name, each, application)]
-    pods = Counter(name for each in (main, *lasting) for name in mounts.named(each) for _ in range(min(_replicas(each), 2)))
+    running_pods = [each for each in (main, *lasting) for _ in range(min(_replicas(each), 2))]
+    pods = Counter(name for each in running_pods for name in mounts.named(each))
     mounts.describe(draft, main, application.data, users, pods)
     mounts.of_image(draft, main)
     variables.describe(draft, variables.of(main, application.values), main.get("env_file", []))
@@ -137,16 +138,26 @@ def _other(group: Group, name: str, service: Data, application: compose.Applicat
     ours = variables.of(group.main, application.values)
     given = variables.of(service, application.values)
     carried = variables.carried(draft, given)
-    own = {key: text for key, text in carried.items() if given[key] != ours.get(key) and text != draft.variables.get(key)}
+    differing = {key: text for key, text in carried.items() if given[key] != ours.get(key)}
+    own = {key: text for key, text in differing.items() if text != draft.variables.get(key)}
     for key in [key for key in (*_OF_A_PROCESS, "env_file") if key in service and service[key] != group.main.get(key)]:
         draft.ask(where, f"{key} of {name}", "a process has that of the main container", "the same for both")
     for source in sorted(mounts.named(service) - mounts.named(group.main)):
-        draft.ask(where, f"the volume {source} of {name}", "a process has the main container's", "it under `volumes` there")
+        draft.ask(
+            where,
+            f"the volume {source} of {name}",
+            "a process has the main container's",
+            "it under `volumes` there",
+        )
     if _migrates(draft, name, service, application):
         for key in sorted(own.keys() & draft.variables.keys()):
             draft.ask(where, f"{key} of {name}", "a migration has the main container's variables", "it in its command")
         for key in sorted(service.keys() & {"volumes", "deploy", "mem_limit", "cpus", "healthcheck"}):
-            draft.note(where, f"{key} of {name}", "a migration has no volumes and probes, and the main container's limits")
+            draft.note(
+                where,
+                f"{key} of {name}",
+                "a migration has no volumes and probes, and the main container's limits",
+            )
         draft.variables = own | draft.variables
         _migration(draft, _program(draft, service), where)
         return
@@ -159,7 +170,13 @@ def _other(group: Group, name: str, service: Data, application: compose.Applicat
     if service.get("ports") or service.get("expose"):
         why = "a process gets no requests"
         draft.ask(where, f"the ports of {name}", why, "a score.yaml of its own, in another folder")
-    _process(draft, name, "args" if keeps_entry and arguments else "command", arguments if keeps_entry and arguments else [*entry, *arguments], more)
+    _process(
+        draft,
+        name,
+        "args" if keeps_entry and arguments else "command",
+        arguments if keeps_entry and arguments else [*entry, *arguments],
+        more,
+    )
 
 
 def _process(draft: Draft, name: str, key: str, words: Sequence[str], more: Mapping[str, object]) -> None:
@@ -182,7 +199,12 @@ def _procfile(group: Group) -> None:
         words = commands.of_line(line, line.where)
         if name == "web":
             commands.divided(draft, words)
-            draft.note(line.where, name, "the image or the compose file has a command", "command: [...] in the container")
+            draft.note(
+                line.where,
+                name,
+                "the image or the compose file has a command",
+                "command: [...] in the container",
+            )
         elif label(name, 20) in draft.ours.get("processes", {}):
             draft.note(line.where, name, "the compose file has this process, too")
         else:
@@ -197,7 +219,8 @@ def _finish(draft: Draft, main: Data) -> None:
     mounted = [each for each in draft.resources.values() if each["type"] == "volume" and "class" not in each]
     for process in draft.ours.get("processes", {}).values() if mounted else ():
         process["volumes"] = False
-    if re.search(r"\b(?:p?np[mx]|yarn)\b", repr([draft.ours, _program(draft, main)])) and "HOME" not in draft.image.variables:
+    started = repr([draft.ours, _program(draft, main)])
+    if re.search(r"\b(?:p?np[mx]|yarn)\b", started) and "HOME" not in draft.image.variables:
         draft.variables.setdefault("HOME", "/tmp")  # they write there at each start
     if draft.source.below:
         mounts.check_sqlite(draft)

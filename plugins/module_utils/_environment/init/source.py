@@ -28,7 +28,7 @@ _VARIABLE = re.compile(r"(?m)(?:[\"'`]|\$\{|[eE]nv\.|^(?:export )?(?=\w+=))([A-Z
 _UNPACKED = re.compile(r"\{([\w\s,=\"':]{1,2000})\}\s*=\s*process\.env")
 _PORT = re.compile(
     r"(?:\b(?:listen|ListenAndServe|Run|Start|Listen)\(\s*(?:\"[\w.]*:)?|\bAddr:\s*\"[\w.]*:|\bserver\.port\s*[=:]\s*"
-    r"|\brun\([^()]{0,80}port=|\b(?:const|let|var) (?:port|PORT) = |\bserver:\s+port: )([1-9][0-9]{1,4})\b"
+    r"|\brun\([^()]{0,80}port=|\b(?:const|let|var) (?:port|PORT) = |\bserver:\s+port: )([1-9][0-9]{1,4})\b",
 )
 _HEALTH = re.compile(r"[\"'](?:GET )?(/(?:api/)?(?:readyz|ready|healthz|health|healthcheck|up))/?[\"']")
 
@@ -58,7 +58,8 @@ class Source:
     @cached_property
     def packages(self) -> str:
         names = [*LANGUAGES.get(self.language, ()), *(name for name in self.files if name.startswith("requirements/"))]
-        return "\n".join(line for name in names for line in self.text(name).lower().split("\n") if "// indirect" not in line)
+        lines = "\n".join(map(self.text, names)).lower().split("\n")
+        return "\n".join(line for line in lines if "// indirect" not in line)
 
     def needs(self, packages: str) -> bool:
         """``packages``: an expression for their names."""

@@ -17,12 +17,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, mark
 
-_RANDOM = re.compile(r"(?:(?:DJANGO|FLASK|APP)_)?SECRET_KEY(?:_BASE)?|(?:JWT|SESSION|COOKIE|APP|AUTH|NEXTAUTH)_SECRET(?:_KEY)?")
+_RANDOM = re.compile(
+    r"(?:(?:DJANGO|FLASK|APP)_)?SECRET_KEY(?:_BASE)?|(?:JWT|SESSION|COOKIE|APP|AUTH|NEXTAUTH)_SECRET(?:_KEY)?",
+)
 """Keys that only the program itself needs to know."""
 _OWN_HOST = re.compile(r"(?:DJANGO_)?ALLOWED_HOSTS")
-_FOR_DEVELOPMENT = re.compile(r"(?i)(?:\w+_)?(?:DEBUG|RELOAD)=(?:true|1|yes|on)|(?:\w+_)?ENV(?:IRONMENT)?=(?:dev\w*|local)")
+_FOR_DEVELOPMENT = re.compile(
+    r"(?i)(?:\w+_)?(?:DEBUG|RELOAD)=(?:true|1|yes|on)|(?:\w+_)?ENV(?:IRONMENT)?=(?:dev\w*|local)",
+)
 _TO_THE_TERMINAL = ("LOG_TO_STDOUT", "RAILS_LOG_TO_STDOUT")
-_ADDRESS = re.compile(r"(?:(?P<scheme>[a-z][a-z0-9+]*)://(?:[^@\s/]*@)?)?(?P<host>[\w.-]+)(?::(?P<port>[0-9]{1,5}))?(?=/|\Z)")
+_ADDRESS = re.compile(
+    r"(?:(?P<scheme>[a-z][a-z0-9+]*)://(?:[^@\s/]*@)?)?(?P<host>[\w.-]+)(?::(?P<port>[0-9]{1,5}))?(?=/|\Z)",
+)
 _OF_A_HOST = re.compile(r"(?i).*(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|SERVICE)")
 _PORTS = {"https": 443, "http": 80, "smtp": 587, "smtps": 465}
 
@@ -31,7 +37,8 @@ def of(service: Data, values: Mapping[str, str]) -> dict[str, str]:
     """Return `environment`. A name without a value takes that of .env."""
     found = service.get("environment", {})
     known = {name: value for name, value in values.items() if not passwords.is_named(name, value)}
-    return {name: known.get(name, mark(re.sub(r"\W", "_", name))) if value is None else value for name, value in found.items()}
+    bare = {name: known.get(name, mark(re.sub(r"\W", "_", name))) for name, value in found.items() if value is None}
+    return {**found, **bare}
 
 
 def carried(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
@@ -43,7 +50,8 @@ def carried(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
     for name, value in given.items():
         if _FOR_DEVELOPMENT.fullmatch(f"{name}={value}"):
             draft.ask(place(name), name, "has a value for development", f"variables: {{{name}: VALUE}} for production")
-    return {name: _filled(draft, name, connected.get(name) or _value(draft, name, value)) for name, value in given.items()}
+    texts = {name: connected.get(name) or _value(draft, name, value) for name, value in given.items()}
+    return {name: _filled(draft, name, text) for name, text in texts.items()}
 
 
 def _value(draft: Draft, name: str, value: str) -> str:
@@ -77,7 +85,10 @@ def _own_address(draft: Draft, name: str, value: str) -> str:
     if draft.routed and _OWN_HOST.fullmatch(name):
         return "${resources.dns.host}"
     found = re.fullmatch(r"(https?://)?localhost(?::([0-9]+))?(/.*)?", value)
-    is_ours = found and (found[2] or found[1] and "80") in (*draft.published, *(str(port) for port, _ in draft.listens))
+    is_ours = found and (found[2] or (found[1] and "80")) in (
+        *draft.published,
+        *(str(port) for port, _ in draft.listens),
+    )
     if found and is_ours and draft.routed and re.search(r"URL|URI|ORIGINS?|ROOT|DOMAIN|ENDPOINT", name):
         return f"${{resources.dns.{'url' if found[1] else 'host'}}}{escaped(found[3] or '')}"
     return ""
@@ -92,7 +103,12 @@ def _address(draft: Draft, name: str, value: str) -> str:
         return escaped(value[: found.start("host")]) + draft.call(peer, port) + escaped(value[found.end("host") :])
     if re.fullmatch(r"(?!.*\b(?:example|localhost)\b).*\.[a-z]{2,}", found["host"]):
         line = f"metadata.slipway.egress: [{{address: {found['host']}, port: {port or 'PORT'}}}]"
-        draft.ask(place(name), name, "the service can reach only its resources; if it calls this host, permit that", line)
+        draft.ask(
+            place(name),
+            name,
+            "the service can reach only its resources; if it calls this host, permit that",
+            line,
+        )
     return ""
 
 
@@ -111,7 +127,10 @@ def describe(draft: Draft, environment: Mapping[str, str], env_files: Sequence[D
     connections.complete(draft, given)
     draft.variables |= {name: text for name, text in _expected(draft).items() if name not in given}
     for _ in inherited if "envFile" in draft.ours else ():  # a line that gets into score.yaml may displace the next
-        listed = {"metadata": {"slipway": draft.ours}, "containers": {"web": {"image": ".", "variables": draft.variables}}}
+        listed = {
+            "metadata": {"slipway": draft.ours},
+            "containers": {"web": {"image": ".", "variables": draft.variables}},
+        }
         refused = {each.path for each in env_file.read(listed, draft.project.folder.path(draft.folder)).problems}
         if not refused & new.keys():
             break
@@ -127,7 +146,12 @@ def _from_file(draft: Draft, item: Data) -> tuple[bool, dict[str, str]]:
         if leaves(inside):
             return False, found
         draft.ours["envFile"] = [*draft.ours.get("envFile", []), inside]
-        draft.ask(place(file), file, "every environment reads it", "commit it without its passwords, which are not read")
+        draft.ask(
+            place(file),
+            file,
+            "every environment reads it",
+            "commit it without its passwords, which are not read",
+        )
         return True, found
     if not MARK.search(file) and (example := interpolation.example(folder, file)):
         why = f"is missing, so {example} stands in, without its empty values and those for development"
@@ -140,7 +164,8 @@ def _from_file(draft: Draft, item: Data) -> tuple[bool, dict[str, str]]:
 
 
 def _is_needed(name: str, value: str) -> bool:
-    return bool(value) and not name.startswith(("COMPOSE_", "DOCKER_")) and not _FOR_DEVELOPMENT.fullmatch(f"{name}={value}")
+    is_dockers = name.startswith(("COMPOSE_", "DOCKER_"))
+    return bool(value) and not is_dockers and not _FOR_DEVELOPMENT.fullmatch(f"{name}={value}")
 
 
 def _expected(draft: Draft) -> dict[str, str]:
@@ -149,7 +174,7 @@ def _expected(draft: Draft) -> dict[str, str]:
     example = interpolation.example(folder, joined(draft.folder, ".env")) if draft.source.below else ""
     usual = dict(re.findall(r"(?m)^(?:export )?(\w+)=[\"']?([^\s\"']*)", folder.glance(example) if example else ""))
     found = {name: _own_address(draft, name, usual.get(name, "")) for name in sorted(reads)}
-    keys = {name for name in reads if _RANDOM.fullmatch(name)} | ({"SECRET_KEY_BASE"} if draft.source.needs("rails") else set())
+    keys = set(filter(_RANDOM.fullmatch, reads)) | ({"SECRET_KEY_BASE"} if draft.source.needs("rails") else set())
     found |= {name: _value(draft, Word(name), "") for name in sorted(keys - draft.variables.keys())}
     found |= {name: "1" for name in _TO_THE_TERMINAL if name in reads}
     return {name: text for name, text in found.items() if text and name not in draft.variables}

@@ -24,12 +24,17 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     if not line.words or not line.words[0]:
         raise InvalidInput("name the folder of the application: ./slipway init FOLDER")
     folder, check = Path(plays.absolute(line.words[0])), "check" in line.options
-    lists = {name: list(filter(None, line.options.get(name, "").split(","))) for name in ("file", "profile", "keep", "skip")}
+    lists = {name: re.findall(r"[^,]+", line.options.get(name, "")) for name in ("file", "profile", "keep", "skip")}
     files, dockerfile = [_inside(folder, each) for each in lists["file"]], line.options.get("dockerfile", "")
     name, dockerfile = line.options.get("name", ""), dockerfile and _inside(folder, dockerfile)
     environment = next(iter(environments)) if len(environments) == 1 else "local"
     own = project / environments[environment] if environment in environments else None
-    found = plan.make(project, own, folder, Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"]))
+    found = plan.make(
+        project,
+        own,
+        folder,
+        Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"]),
+    )
     if not check:
         plan.apply(found)
     told = [*_files(found, environment, check), *_notes(found, environment), "", _next(found, environment, check)]
@@ -51,7 +56,8 @@ def _files(found: plan.Plan, environment: str, check: bool) -> Iterator[str]:
     yield from (f"Kept {_short(path)}, which exists. To get a new one, remove it" for path in found.kept)
     if found.edit:
         names = ", ".join(each["name"] for each in found.items)
-        yield f"{'Would add' if check else 'Added'} {names} to {_short(found.edit[0])}. Other environments need the same lines:"
+        done = f"{'Would add' if check else 'Added'} {names} to {_short(found.edit[0])}"
+        yield f"{done}. Other environments need the same lines:"
     elif found.by_hand:
         yield f"Add these lines to {inventory.KEY} in the inventory of {environment}; init can't do that safely there:"
     yield from inventory.lines(found.items)
@@ -86,4 +92,4 @@ def _listed(notes: Sequence[Note]) -> Iterator[str]:
 def _next(found: plan.Plan, environment: str, check: bool) -> str:
     if not found.new and not found.edit:
         return "Nothing changed."
-    return "Nothing was written. Next: the same command without --check" if check else f"Next: ./slipway {environment} deploy"
+    return "Next: the same command without --check" if check else f"Next: ./slipway {environment} deploy"

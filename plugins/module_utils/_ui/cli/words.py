@@ -127,7 +127,8 @@ def _take_option(line: Line, flag: str, name: str, given: str | None, left: list
         if name in ("signer", "service"):
             raise InvalidInput(f"{line.verb} got --{name} twice: run the command once for each")
         line.notes.append(f"{line.verb} got --{name} twice: `{value}` counts, and `{line.options[name]}` does not")
-    if option.is_list and line.environment and left and not left[0].startswith("-") and "/" not in left[0]:  # an image may follow
+    # An image may follow, or the folder of init.
+    if option.is_list and line.environment and left and not left[0].startswith("-") and "/" not in left[0]:
         raise InvalidInput(f"{flag} takes one word: join its items with commas, as in {flag} a,b")
     line.options[name] = f"{line.options[name]},{value}" if option.is_list and name in line.options else value
 

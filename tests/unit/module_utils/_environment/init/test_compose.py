@@ -33,10 +33,13 @@ services:
   cache: {image: "valkey/valkey:8"}
   mail: {image: "mailhog/mailhog:v1"}
 """
+OVERRIDE = "services:\n  web: {ports: !override ['2:2222'], command: [b], environment: {D: !reset null}}"
 
 
 def described(tmp_path, services, *options, **files):
-    return Application.of(tmp_path, {"Dockerfile": DOCKERFILE, "compose.yaml": {"services": services}, **files}).init(*options)
+    return Application.of(tmp_path, {"Dockerfile": DOCKERFILE, "compose.yaml": {"services": services}, **files}).init(
+        *options,
+    )
 
 
 def variables(app, below="."):
@@ -75,21 +78,42 @@ def test_a_usual_application(tmp_path):
     assert score["resources"]["cache"] == {"type": "redis", "class": "persistent"}
     assert score["service"]["ports"] == {"http": {"port": 80, "targetPort": 8000}}
     assert app.items() == [{"name": "shop", "source": "shop", "variables": {"REGION": ""}}]
-    for told in ("secret set shop STRIPE_KEY", "compose.yaml:26: mail", "compose.yaml:17: /app:", "REGION: has no value"):
+    for told in (
+        "secret set shop STRIPE_KEY",
+        "compose.yaml:26: mail",
+        "compose.yaml:17: /app:",
+        "REGION: has no value",
+    ):
         assert told in app.said
 
 
 @pytest.mark.parametrize(
     ("image", "given", "wanted"),
     [
-        ("mysql:8", {"DSN": "u:p@tcp(it:3306)/x?parseTime=true"}, ["<username>:<password>@tcp(<host>:<port>)/<database>?parseTime=true"]),
-        ("mariadb", {"URL": "mysql+pymysql://u:p@it/x"}, ["mysql+pymysql://<username>:<password>@<host>:<port>/<database>"]),
-        ("mysql", {"WP_HOST": "it:3306", "WP_PASS": "p", "WP_NAME": "x"}, ["<host>:<port>", "<password>", "<database>"]),
+        (
+            "mysql:8",
+            {"DSN": "u:p@tcp(it:3306)/x?parseTime=true"},
+            ["<username>:<password>@tcp(<host>:<port>)/<database>?parseTime=true"],
+        ),
+        (
+            "mariadb",
+            {"URL": "mysql+pymysql://u:p@it/x"},
+            ["mysql+pymysql://<username>:<password>@<host>:<port>/<database>"],
+        ),
+        (
+            "mysql",
+            {"WP_HOST": "it:3306", "WP_PASS": "p", "WP_NAME": "x"},
+            ["<host>:<port>", "<password>", "<database>"],
+        ),
         ("postgres", {"C": "Host=it;User Id=u;Password=p"}, ["Host=<host>;User Id=<username>;Password=<password>"]),
         ("postgres", {"DB_TYPE": "it", "DATABASE_URL": "${DATABASE_URL}"}, ["it", "<uri>"]),
         ("postgres", {"DB_HOST": "db.example.com", "DB_PORT": "1"}, ["db.example.com", "1"]),
         ("bitnami/rabbitmq:4", {"BROKER": "amqp://guest:guest@it:5672//"}, ["<uri>"]),
-        ("quay.io/minio/minio", {"S3_URL": "http://it:9000", "AWS_SECRET_ACCESS_KEY": "p"}, ["<endpoint>", "<secret_key>"]),
+        (
+            "quay.io/minio/minio",
+            {"S3_URL": "http://it:9000", "AWS_SECRET_ACCESS_KEY": "p"},
+            ["<endpoint>", "<secret_key>"],
+        ),
     ],
 )
 def test_connections_become_placeholders(tmp_path, image, given, wanted):
@@ -111,14 +135,17 @@ def test_files_are_joined_as_compose_does(tmp_path):
         "Dockerfile": DOCKERFILE,
         ".env": "export FROM_FILE='x y'\n",
         "compose.yaml": {"include": ["db/compose.yaml"], "services": {"web": web, "job": {**web, "profiles": ["p"]}}},
-        "compose.override.yaml": "services:\n  web: {ports: !override ['2:2222'], command: [b], environment: {D: !reset null}}",
+        "compose.override.yaml": OVERRIDE,
         "base/app.yaml": {"services": {"app": base}},
         "db/compose.yaml": {"services": {"db": {"image": "${IMAGE}"}}},
         "db/.env": "IMAGE=postgres:17",
     }
     app = Application.of(tmp_path / "a", files).init()
     assert [variables(app).get(name) for name in "ABCD"] == ["base", "main", "x y", None]
-    assert (app.score()["containers"]["web"]["args"], app.score()["service"]["ports"]["http"]["targetPort"]) == (["b"], 2222)
+    assert (app.score()["containers"]["web"]["args"], app.score()["service"]["ports"]["http"]["targetPort"]) == (
+        ["b"],
+        2222,
+    )
     assert app.score()["resources"]["db"] == {"type": "postgres"}
     assert "--profile p" in app.said
     other = Application.of(tmp_path / "b", files).init("--file", "compose.yaml", "--profile", "p").score()
@@ -134,7 +161,13 @@ def test_several_services_call_each_other_and_share_a_database(tmp_path):
         "proxy": {"image": "nginx", "ports": ["80:80"], "depends_on": ["front"]},
         "db": {"image": "postgres"},
     }
-    app = described(tmp_path, services, "--keep", "search", **{f"{each}/Dockerfile": DOCKERFILE for each in ("front", "api")})
+    app = described(
+        tmp_path,
+        services,
+        "--keep",
+        "search",
+        **{f"{each}/Dockerfile": DOCKERFILE for each in ("front", "api")},
+    )
     front, api = app.score("front"), app.score("api")
     assert variables(app, "front")["API"] == "http://${resources.api.host}:9000/v1"
     assert {"port": 9000} in api["service"]["ports"].values()
@@ -161,7 +194,11 @@ def test_a_dockerfile_alone(tmp_path):
         HEALTHCHECK --interval=5s CMD wget -qO- 127.0.0.1:${PORT}/ready
         CMD knex migrate:latest && node server.js
     """
-    files = {"Dockerfile": text, "package.json": '{"dependencies": {"pg": "8"}}', "server.js": "process.env.DATABASE_URL"}
+    files = {
+        "Dockerfile": text,
+        "package.json": '{"dependencies": {"pg": "8"}}',
+        "server.js": "process.env.DATABASE_URL",
+    }
     score = Application.of(tmp_path, files).init().score()
     ours = {"user": 1234, "writable": {"/var/log/shop": "100Mi"}, "migrate": {"command": ["knex", "migrate:latest"]}}
     assert score["metadata"]["slipway"] == ours
@@ -181,7 +218,13 @@ def test_a_procfile(tmp_path):
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_files_as_windows_saves_them(tmp_path, encoding):
-    files = {"Dockerfile": DOCKERFILE, "compose.yaml": SHOP, "Procfile": "mail: send\n", ".env": "LEVEL=a\n", "shop.conf": "a"}
+    files = {
+        "Dockerfile": DOCKERFILE,
+        "compose.yaml": SHOP,
+        "Procfile": "mail: send\n",
+        ".env": "LEVEL=a\n",
+        "shop.conf": "a",
+    }
     saved = {name: text.replace("\n", "\r\n").encode(encoding) for name, text in files.items() if name != "shop.conf"}
     plain, other = (Application.of(tmp_path / name, files | each).init() for name, each in (("a", {}), ("b", saved)))
     assert other.score() == plain.score()

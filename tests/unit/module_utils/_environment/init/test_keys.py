@@ -17,7 +17,8 @@ CARRYING, LISTING = PAGE.split("## Compose file")[1].split("## Kubernetes")[0].s
 def children(schema):
     if "$ref" in schema:
         return children(compose_file.schema()["definitions"][schema["$ref"].split("/")[-1]])
-    found = schema.get("properties", {}) | {"*": each for each in schema.get("patternProperties", {}).values() if each}
+    named = schema.get("patternProperties", {}).values()
+    found = schema.get("properties", {}) | dict(zip("*", filter(None, named), strict=False))
     for each in (*schema.get("oneOf", []), *([schema["items"]] if "items" in schema else [])):
         found |= children(each)
     return found

@@ -12,9 +12,18 @@ FLASK = {"app.py": "app = Flask(__name__)\n"}
 NODE = {"package.json": '{"scripts": {"start": "node server.js"}}', "server.js": "app.listen(3000)"}
 MAIN = "package main\n"
 CASES = [
-    (FLASK | {"requirements.txt": "flask==3.1.0\ngunicorn==23.0.0\n"}, ["python:3.14", "-r requirements.txt", '"app:app"]']),
-    (FLASK | {"pyproject.toml": "gunicorn", "uv.lock": "", ".python-version": "3.12.4"}, ["python:3.12", "export --frozen"]),
-    ({"pyproject.toml": "", "poetry.lock": "", "src/a/m.py": "api = FastAPI()"}, ["poetry export", '"uvicorn", "a.m:api"']),
+    (
+        FLASK | {"requirements.txt": "flask==3.1.0\ngunicorn==23.0.0\n"},
+        ["python:3.14", "-r requirements.txt", '"app:app"]'],
+    ),
+    (
+        FLASK | {"pyproject.toml": "gunicorn", "uv.lock": "", ".python-version": "3.12.4"},
+        ["python:3.12", "export --frozen"],
+    ),
+    (
+        {"pyproject.toml": "", "poetry.lock": "", "src/a/m.py": "api = FastAPI()"},
+        ["poetry export", '"uvicorn", "a.m:api"'],
+    ),
     (NODE | {"package-lock.json": "{}"}, ["node:24", "npm ci", "EXPOSE 3000", 'CMD ["node", "server.js"]']),
     (NODE | {"pnpm-lock.yaml": "", ".nvmrc": "v18"}, ["node:22", "pnpm install --frozen-lockfile"]),
     ({"go.mod": "module a.io/b/v2\ngo 1.22\n", "main.go": MAIN}, ["golang:1.26", 'CMD ["b"]']),

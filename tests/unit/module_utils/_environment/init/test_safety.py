@@ -51,7 +51,8 @@ def with_password(value, password):
 def leaks(app, password):
     before = app.files()
     assert app.init().score()
-    return password in app.said + "".join(text.decode() for path, text in app.files().items() if text != before.get(path))
+    written = [text.decode() for path, text in app.files().items() if text != before.get(path)]
+    return password in app.said + "".join(written)
 
 
 @pytest.mark.parametrize("service", IN_A_SERVICE, ids=str)
@@ -105,6 +106,7 @@ BAD = {
     "no stage `x`": compose(build={"target": "x"}),
     "Procfile:2:": {"Procfile": "web: a\nPASSWORD=hunter22"},
     ".env:1:": {".env": "PASSWORD='hunter22"},
+    "control character": {"Procfile": "web: a\0"},
     "not UTF-8": {"Procfile": b"web: \xe4"},
     "is outside": compose(build=".."),
     "extends itself": compose(extends="web"),
@@ -165,7 +167,7 @@ ITEM = "- name: shop\n  source: shop\n"
 @pytest.mark.parametrize(
     "text",  # @ is the place of the new lines, after their indentation
     [
-        "---\n# top\nslipway_services:\n  - name: a # why\n    source: a\n    # replicas: 2\n  @\n# next\nb: !vault |\n  1\n",
+        "---\n# top\nslipway_services:\n  - name: a # why\n    source: a\n    # b: 2\n  @\n# next\nb: !vault |\n  1\n",
         "slipway_services:\n- {name: a, source: a}\n\n# b\n- name: b\n  source: '{{ b }}'\n@c: 1",
         "\ufeffall:\r\n  vars:\r\n    slipway_services:\r\n      - name: a\r\n        source: a\r\n      @    b: 1\r\n",
         "slipway_services: # none\n  @",
@@ -178,13 +180,22 @@ def test_the_inventory_keeps_its_layout(tmp_path, text):
     before = before.removesuffix(indent)
     (tmp_path / INVENTORY).write_bytes((before + after).encode())
     app.init()
-    added = "".join(indent + line for line in ITEM.splitlines(keepends=True)).replace("\n", "\r\n" if "\r" in text else "\n")
+    added = "".join(indent + line for line in ITEM.splitlines(keepends=True)).replace(
+        "\n",
+        "\r\n" if "\r" in text else "\n",
+    )
     assert (tmp_path / INVENTORY).read_bytes().decode() == before + added + after
 
 
 @pytest.mark.parametrize(
     "text",
-    ["slipway_services: [{name: a}]", "slipway_services: '{{ a }}'", "slipway_services: &a\n- {}\nb: *a", "a: [", "a: 1"],
+    [
+        "slipway_services: [{name: a}]",
+        "slipway_services: '{{ a }}'",
+        "slipway_services: &a\n- {}\nb: *a",
+        "a: [",
+        "a: 1",
+    ],
 )
 def test_an_inventory_that_cannot_be_edited_gets_its_lines_printed(tmp_path, text):
     app = Application.of(tmp_path, PLAIN)
