@@ -149,6 +149,12 @@ def _server(project: Project, name: str, each: Data, known: images.Known, found:
     server = Server(name, known.type, hosts, {"type": known.type}, settings, secrets if known.type != "s3" else ())
     if known.type == "redis" and any(item.get("target", "").endswith("/data") for item in volumes):
         server.more["class"] = "persistent"
+    _scripts(project, server, each, known)
+    return server
+
+
+def _scripts(project: Project, server: Server, each: Data, known: images.Known) -> None:
+    name, volumes = server.name, each.get("volumes", [])
     scripts = [item for item in volumes if "initdb" in item.get("target", "") and item["type"] == "bind"]
     files = [file for item in scripts for file in project.folder.files if f"{file}/".startswith(f"{item['source']}/")]
     created = re.findall(
@@ -160,7 +166,6 @@ def _server(project: Project, name: str, each: Data, known: images.Known, found:
     if scripts or "build" in each:
         why = "a resource runs no script at its start; only its extensions are carried over"
         project.notes.append(Note(place(name), f"the scripts of {name}", why, "them in metadata.slipway.migrate", True))
-    return server
 
 
 def _build_of(project: Project, each: Data, found: compose.Application, name: str) -> Data | None:
@@ -336,6 +341,10 @@ def _notes(project: Project, found: compose.Application, groups: Sequence[Group]
     for file in [each for each in found.files if ".override." in each and not choices.files]:
         why = "is merged, as Compose does; it may be meant for development"
         project.notes.append(Note("", file, why, f"--file {found.files[0]} leaves it out"))
+    _unread(project, found, groups, members)
+
+
+def _unread(project: Project, found: compose.Application, groups: Sequence[Group], members: Sequence[Data]) -> None:
     unread = [each for each in project.folder.files if each not in found.files]
     if others := [each for each in unread if re.fullmatch(r".*compose[^/]*(?:/[^/]*)?\.ya?ml", each)]:
         project.notes.append(Note("", ", ".join(others[:8]), "not read", "--file FILE takes another compose file"))

@@ -27,34 +27,34 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
     file = named or folder.first(build["context"], *NAMES)
     arguments = _arguments(draft, build.get("args", {}))
     if file:
-        text, inside = folder.text(file), posixpath.relpath(f"/{file}", f"/{draft.folder}")
-        if leaves(inside):
-            hint = "move it into the context, and name it there"
-            raise InvalidInput(f"{place(build.get('dockerfile'))}: {file} is outside the build's context; {hint}")
-        is_usual = inside == (draft.source.first(*NAMES[:2]) or NAMES[0])
-        settings = {"containerfile": "" if is_usual else inside, "target": build.get("target"), "args": arguments}
-        draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
-    elif "dockerfile_inline" in build:
-        text = build["dockerfile_inline"]
+        draft.image = dockerfile.read(folder.text(file), file, build.get("target", ""), arguments)
+        _settings(draft, build, file, arguments)
+    elif text := build.get("dockerfile_inline") or _recipe(draft, service, web):
+        draft.image = dockerfile.read(text, "Containerfile", "", arguments)
     else:
-        given = _numbers(draft, service.get("ports") or service.get("expose")) or [(commands.port(web), "")]
-        own = 0 if "PORT" in draft.source.reads else draft.source.port
-        text = recipes.write(draft, given[0][0] or own or recipes.PORT, bool(web or service.get("command")))
-    if not text and not file:
         why = f"init has no recipe for {draft.source.language or 'its language'}"
         draft.ask("", "the Containerfile", f"is missing, and {why}", "one that installs the program and starts it")
-        return
-    draft.image = dockerfile.read(text, file or "Containerfile", build.get("target", "") if file else "", arguments)
-    if re.match(r"(?i)dev", target := build.get("target", "")):
-        draft.ask(
-            place(target),
-            f"the stage {target}",
-            "seems to be for development",
-            "build: {target: STAGE} for production",
-        )
     for name, value in draft.image.variables.items():
         draft.project.hidden.learn(name, value)
     _check_context(draft, joined(build["context"], ".env"))
+
+
+def _settings(draft: Draft, build: Data, file: str, arguments: dict[str, str]) -> None:
+    inside, target = posixpath.relpath(f"/{file}", f"/{draft.folder}"), build.get("target", "")
+    if leaves(inside):
+        hint = "move it into the context, and name it there"
+        raise InvalidInput(f"{place(build.get('dockerfile'))}: {file} is outside the build's context; {hint}")
+    is_usual = inside == (draft.source.first(*NAMES[:2]) or NAMES[0])
+    settings = {"containerfile": "" if is_usual else inside, "target": target, "args": arguments}
+    draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
+    if target.lower().startswith("dev"):
+        draft.ask(place(target), f"the stage {target}", "seems to be for development", "build: {target: STAGE}")
+
+
+def _recipe(draft: Draft, service: Data, web: Sequence[str]) -> str:
+    given = _numbers(draft, service.get("ports") or service.get("expose")) or [(commands.port(web), "")]
+    own = 0 if "PORT" in draft.source.reads else draft.source.port
+    return recipes.write(draft, given[0][0] or own or recipes.PORT, bool(web or service.get("command")))
 
 
 def _arguments(draft: Draft, given: Data) -> dict[str, str]:
@@ -120,32 +120,34 @@ def ports(draft: Draft, service: Data, command: Sequence[str], serves: bool) -> 
     published, exposed = (_numbers(draft, service.get(key)) for key in ("ports", "expose"))
     draft.routed = serves or any(protocol == "TCP" for _, protocol in published)
     variable = {**draft.image.variables, **service.get("environment", {})}.get("PORT") or ""
+    is_told = "PORT" in draft.source.reads or "PORT" in " ".join(command)
     said = commands.port(command) or commands.port([f"PORT={variable}"])
-    of_image = _numbers(draft, draft.image.ports) if draft.routed or not service.get("command") else []
-    found = [*published, *exposed] or ([(said, "TCP")] if said and (draft.routed or of_image) else of_image)
-    if not found and draft.routed:
-        told = "PORT" in draft.source.reads or "PORT" in " ".join(command)
-        found = [(images.known(draft.image.base).port or (0 if told else draft.source.port) or recipes.PORT, "TCP")]
-        if not told and found[0][0] == recipes.PORT != draft.source.port:
-            draft.ask(
-                "",
-                "the port",
-                f"no file names it, so {recipes.PORT} is a guess",
-                "targetPort: NUMBER in score.yaml",
-            )
+    found = [*published, *exposed] or _unnamed(draft, service, said, is_told)
     draft.listens = sorted(dict.fromkeys(found), key=lambda each: (each[1] != "TCP", each[0] in (22, 443, 8443)))
     draft.routed = draft.routed and any(protocol == "TCP" for _, protocol in found)
-    if draft.routed and not variable and ("PORT" in draft.source.reads or "PORT" in " ".join(command)):
+    if draft.routed and is_told and not variable:
         draft.variables["PORT"] = str(draft.listens[0][0])
+    _about_ports(draft, published)
+
+
+def _unnamed(draft: Draft, service: Data, said: int, is_told: bool) -> list[tuple[int, str]]:
+    """Return the ports if compose names none. ``said``: that of the command. ``is_told``: the program reads PORT."""
+    of_image = _numbers(draft, draft.image.ports) if draft.routed or not service.get("command") else []
+    if not draft.routed and not of_image:
+        return []
+    if said or of_image:
+        return [(said, "TCP")] if said else of_image
+    known = images.known(draft.image.base).port or (recipes.PORT if is_told else draft.source.port)
+    if not known:
+        draft.ask("", "the port", f"no file names it, so {recipes.PORT} is a guess", "targetPort: NUMBER")
+    return [(known or recipes.PORT, "TCP")]
+
+
+def _about_ports(draft: Draft, published: Sequence[tuple[int, str]]) -> None:
     for port, _ in [each for each in draft.listens[1:] if each in published]:
         params = f'{{host: "${{resources.dns.host}}", port: {port}, path: /PATH}}'
         line = f"resources.NAME: {{type: route, params: {params}}}"
-        draft.note(place(next(iter(service))).partition(":")[0], f"port {port}", "only the first gets a route", line)
-    if draft.listens and draft.listens[0][0] < 1024:
-        why = "only root may open it in some clusters"
-        draft.note(
-            draft.name,
-            f"port {draft.listens[0][0]}",
-            why,
-            "a port from 1024 on, in the program and as targetPort",
-        )
+        draft.note(draft.name, f"port {port}", "only the first gets a route", line)
+    if draft.listens and (port := draft.listens[0][0]) < 1024:
+        line = "a port from 1024 on, in the program and as targetPort"
+        draft.note(draft.name, f"port {port}", "only root may open it in some clusters", line)

@@ -81,10 +81,16 @@ def divided(draft: Draft, words: Sequence[str]) -> list[str]:
     for found in filter(None, map(_OF_THE_BUILD.search, building)):
         if found[0] not in draft.image.steps:
             draft.ask(where, found[0], "writes files, but the container is read-only", "RUN it in the Containerfile")
-    if moved and "migrate" not in draft.ours:
-        draft.ours["migrate"] = {"command": carried(draft, _in_the_shell_of(words, moved, where))}
+    if moved:
+        migrate(draft, _in_the_shell_of(words, moved, where), where)
     rest = [each for each in (*before, last) if each not in (*moved, *building)]
     return _in_the_shell_of(words, rest, where) if moved or building else list(words)
+
+
+def migrate(draft: Draft, words: Sequence[str], where: str) -> None:
+    found = {"command": carried(draft, words)}
+    if words and draft.ours.setdefault("migrate", found) != found:
+        draft.ask(where, "a second migration", "a service has one", "both in migrate: {command: [sh, -c, A && B]}")
 
 
 def _in_the_shell_of(words: Sequence[str], steps: Sequence[str], where: str) -> list[str]:

@@ -114,32 +114,28 @@ def authority(draft: Draft, server: Server) -> str:
 
 
 def _url(draft: Draft, server: Server, found: re.Match[str]) -> str:
-    path, query = found["path"] or "", (found["query"] or "").split("&")
     if server.type == "s3":
-        return draft.output(server, "endpoint") + ("/" + draft.output(server, "bucket") if path.strip("/") else "")
+        has_bucket = (found["path"] or "").strip("/")
+        return _formed(draft, server, "{endpoint}/{bucket}" if has_bucket else "{endpoint}")
     if not re.fullmatch(KINDS[server.type].schemes, found["scheme"]):
         return _formed(draft, server, f"{found['scheme']}://{{host}}:{{port}}")
-    kept = [each for each in query if each and not _OF_THE_LOGIN.search(each) and not draft.project.hidden.are_in(each)]
-    place = "://{username}:{password}@{host}:{port}"
-    if found["jdbc"] == "jdbc:" and server.type in ("postgres", "mysql"):
-        logins = [f"{key}={{{output}}}" for key, output in (("user", "username"), ("password", "password"))]
-        kept += [_formed(draft, server, each) for each in logins if "password=" in found[0] or "@" in found[0]]
-        start = jdbc(draft, server)
-    elif server.type == "redis" and re.fullmatch(r"/[1-9][0-9]?", path):
-        start = _formed(draft, server, f"redis{place}{path}")
-    elif server.type in ("postgres", "mysql") and (found["driver"] or found["jdbc"] or found["scheme"] not in _PLAIN):
-        start = _formed(
-            draft,
-            server,
-            f"{found['jdbc'] or ''}{found['scheme']}{found['driver'] or ''}{place}/{{database}}",
-        )
-    else:
-        start = draft.output(server, "uri")
+    query = filter(None, (found["query"] or "").split("&"))
+    kept = [escaped(each) for each in query if not _OF_THE_LOGIN.search(each) and not draft.project.hidden.are_in(each)]
+    start = _before_the_query(draft, server, found)
+    if start.startswith("jdbc:") and re.search("password=|@", found[0]):
+        kept.append(_formed(draft, server, "user={username}&password={password}"))
     has_query = "?" in start or (server.type == "postgres" and start.endswith(".uri}"))
     return start + "".join(f"{'&' if at or has_query else '?'}{each}" for at, each in enumerate(kept))
 
 
-_PLAIN = ("postgres", "postgresql", "mysql")
+def _before_the_query(draft: Draft, server: Server, found: re.Match[str]) -> str:
+    """The output `uri` has the usual scheme, and the first database of Redis. Other URLs are made of the parts."""
+    scheme, place = found[0].partition("://")[0], "://{username}:{password}@{host}:{port}"
+    if server.type == "redis" and re.fullmatch(r"/[1-9][0-9]?", found["path"] or ""):
+        return _formed(draft, server, f"redis{place}{found['path']}")
+    if server.type not in ("postgres", "mysql") or scheme in ("postgres", "postgresql", "mysql"):
+        return draft.output(server, "uri")
+    return jdbc(draft, server) if found["jdbc"] == "jdbc:" else _formed(draft, server, f"{scheme}{place}/{{database}}")
 
 
 def _keywords(draft: Draft, server: Server, text: str) -> str:

@@ -50,6 +50,7 @@ class Reason:
 _OF_THE_BUILDER = """
 ssh additional_contexts network entitlements platforms privileged extra_hosts isolation shm_size ulimits
 """
+_RESERVED = "deploy.resources.reservations"
 REASONS = (
     Reason("/version", "Compose ignores it, too"),
     Reason("restart deploy.restart_policy", "a container is always restarted"),
@@ -141,7 +142,7 @@ REASONS = (
     ),
     Reason("pid ipc uts cgroup cgroup_parent use_api_socket", "a pod shares nothing with its node", matters=True),
     Reason(
-        "devices device_cgroup_rules gpus runtime isolation deploy.resources.reservations.devices deploy.resources.reservations.generic_resources",
+        f"devices device_cgroup_rules gpus runtime isolation {_RESERVED}.devices {_RESERVED}.generic_resources",
         "a pod gets no devices, and the node's runtime",
         matters=True,
     ),

@@ -57,6 +57,11 @@ def of_image(draft: Draft, service: Data) -> None:
             writable(draft, path)
         else:
             _keep(draft, posixpath.basename(joined(path)), joined("/", path), {}, {})
+    for path in _written_to(draft):
+        writable(draft, path)
+
+
+def _written_to(draft: Draft) -> list[str]:
     made = " ".join(re.findall(r"\bmkdir ([^&;\n]*)", draft.image.steps)).split()
     found = [each for each in made if each.startswith("/") and _PASSING.fullmatch(each)]
     started = {posixpath.basename(word) for word in (*draft.image.entrypoint, *draft.image.command)}
@@ -69,8 +74,7 @@ def of_image(draft: Draft, service: Data) -> None:
     if base.kind != images.PROXY:
         for name, paths in _OF_FRAMEWORKS.items():
             found += paths if draft.source.needs(f"{name}(?=[\"'])") else ()
-    for path in found:
-        writable(draft, path)
+    return found
 
 
 def check_sqlite(draft: Draft) -> None:
@@ -109,8 +113,6 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
     else:
         name = posixpath.basename(source or target)
         _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
-        if any(f"{joined(draft.image.workdir, each)}/".startswith(f"{target}/") for each in draft.source.files):
-            draft.note(where, target, "the volume starts empty, and hides the image's files there")
 
 
 def _is_copied(draft: Draft, source: str, target: str) -> bool:
@@ -135,6 +137,9 @@ def _keep(draft: Draft, name: str, target: str, item: Data, more: Data) -> None:
     mount |= {"readOnly": True} if item.get("read_only", "").lower() == "true" else {}
     mount |= {"path": path} if (path := item.get("volume", {}).get("subpath")) else {}
     draft.container.setdefault("volumes", {})[target] = mount
+    if any(f"{joined(draft.image.workdir, each)}/".startswith(f"{target}/") for each in draft.source.files):
+        where = place(item.get("target")) or draft.name
+        draft.note(where, target, "the volume starts empty, and hides the image's files there")
 
 
 def _config(draft: Draft, item: Data, given: Data) -> None:

@@ -56,15 +56,10 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
 
 def _plan(project_dir: Path, environment: Path | None, project: Project, drafts: Sequence[Draft]) -> Plan:
     folder = project.folder
-    fresh = [each for each in drafts if not folder.has(joined(each.folder, FILE_NAME))]
-    texts = {each.folder: score_text.text(each) for each in drafts}
-    old = {each: folder.text(joined(each.folder, FILE_NAME)) for each in drafts if each not in fresh}
-    same = [each for each in drafts if old.get(each) in (None, texts[each.folder])]
+    old = {each: folder.text(file) for each in drafts if folder.has(file := joined(each.folder, FILE_NAME))}
+    same = [each for each in drafts if old.get(each) in (None, score_text.text(each))]
     items = [_item(project_dir, each, each in same) for each in drafts]
-    new = {folder.path(name): text for each in fresh for name, text in each.files.items()}
-    new |= {folder.path(joined(each.folder, FILE_NAME)): texts[each.folder] for each in fresh}
-    if unknown := MARK.search("".join(new.values())):
-        raise InvalidInput(f"a path or name needs the variable {unknown[1]}; set it in .env, or write its value")
+    new = _files(folder, [each for each in drafts if each not in old])
     _check(project_dir, items, new)
     listing = inventory.find(environment) if environment else None
     missing = [each for each in items if not _is_listed(project_dir, listing.items if listing else [], each)]
@@ -72,13 +67,21 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
     notes = dict.fromkeys(project.notes) if same else {}  # a score.yaml of the team may have settled them
     return Plan(
         new,
-        [folder.path(joined(each.folder, FILE_NAME)) for each in drafts if each not in fresh],
+        [folder.path(joined(each.folder, FILE_NAME)) for each in old],
         missing,
         (listing.path, text) if listing and text else None,
         [] if text else missing,
         [(each.name, name) for each in same for name in score_text.to_set(each)],
         [replace(each, what=_public(project, each.what), instead=_public(project, each.instead)) for each in notes],
     )
+
+
+def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:
+    new = {folder.path(name): text for each in drafts for name, text in each.files.items()}
+    new |= {folder.path(joined(each.folder, FILE_NAME)): score_text.text(each) for each in drafts}
+    if unknown := MARK.search("".join(new.values())):
+        raise InvalidInput(f"a path or name needs the variable {unknown[1]}; set it in .env, or write its value")
+    return new
 
 
 def _public(project: Project, text: str) -> str:

@@ -68,6 +68,9 @@ def write(draft: Draft, port: int, has_command: bool) -> str:
             "init can't tell how it starts",
             'CMD ["PROGRAM", "ARGUMENT"] in the Containerfile',
         )
+    is_told = "PORT" in draft.source.reads or draft.source.port or draft.source.needs("spring.boot|gunicorn")
+    if not (is_told or recipe.serves or has_command or commands.port(recipe.start)):
+        draft.note(draft.name, "the port", f"no file names it, so {port} is a guess", "let the program listen at $PORT")
     if not draft.source.first(".containerignore", ".dockerignore"):
         draft.files[joined(draft.folder, ".containerignore")] = _IGNORED
     text = draft.files[joined(draft.folder, "Containerfile")] = "\n".join(lines) + "\n"
@@ -94,24 +97,14 @@ def _python(draft: Draft, port: int) -> _Recipe:
     source = draft.source
     named = source.text(source.first(".python-version", "runtime.txt", "Pipfile"))
     base = _IMAGES["python"].format(_version(draft, named, r"(?:\A|python-|python_version = \")(3\.[0-9]{1,2})"))
+    if source.needs("psycopg2(?!-binary)|mysqlclient|uwsgi"):
+        base = base.removesuffix("-slim")  # these need a compiler
     lines = [f"FROM {base}", "WORKDIR /app"]
     if lock := source.first(*_EXPORTS):
         tool, export = _EXPORTS[lock]
-        before = [
-            f"FROM {base} AS lock",
-            f"{_PIP} {tool}",
-            "WORKDIR /app",
-            "COPY . .",
-            f"RUN {export} > /requirements.txt",
-        ]
-        lines = [
-            *before,
-            "",
-            *lines,
-            "COPY --from=lock /requirements.txt /",
-            f"{_PIP} -r /requirements.txt",
-            "COPY . .",
-        ]
+        before = [f"FROM {base} AS lock", f"{_PIP} {tool}", "WORKDIR /app", "COPY . ."]
+        lines = [*before, f"RUN {export} > /requirements.txt", "", *lines]
+        lines += ["COPY --from=lock /requirements.txt /", f"{_PIP} -r /requirements.txt", "COPY . ."]
     elif lock := source.first("requirements.lock", "requirements.txt"):
         text = source.text(lock)
         lines += ["COPY . ." if re.search(r"(?m)^(?:-[rce]|\.)", text) else f"COPY {lock} .", f"{_PIP} -r {lock}"]
@@ -120,15 +113,9 @@ def _python(draft: Draft, port: int) -> _Recipe:
             draft.ask("", lock, "leaves versions open, so each build may get others", f"pip freeze > {lock}")
     else:
         lines += ["COPY . .", *([f"{_PIP} ."] if source.first("pyproject.toml") else [])]
-        if source.first("pyproject.toml", "Pipfile"):
-            draft.ask(
-                "",
-                "the folder",
-                _UNLOCKED,
-                "run `uv lock` or `pipenv lock`, remove the Containerfile and repeat init",
-            )
-    if source.needs("psycopg2(?!-binary)|mysqlclient|uwsgi"):
-        lines = [line.replace("-slim", "") for line in lines]  # these are compiled
+        if open_list := source.first("pyproject.toml", "Pipfile"):
+            advice = "run `uv lock` or `pipenv lock`, remove Containerfile and score.yaml, and repeat init"
+            draft.ask("", open_list, _UNLOCKED, advice)
     lines.append("ENV PYTHONUNBUFFERED=1 PYTHONPATH=/app" + (":/app/src" if source.first("src") else ""))
     if source.first("manage.py") and source.needs("whitenoise"):
         lines.append("RUN SECRET_KEY=build python manage.py collectstatic --noinput")

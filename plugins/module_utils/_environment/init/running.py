@@ -48,15 +48,21 @@ def amounts(draft: Draft, service: Data) -> Data:
     texts = [*most.values(), *least.values(), *(value for key, value in service.items() if re.match("cpu|mem_", key))]
     for text in [each for each in texts if isinstance(each, str) and not re.match(r"[0-9.-]", each)]:
         draft.ask(place(text), "the amount", "is not a known number", 'resources: {limits: {memory: 512Mi, cpu: "1"}}')
-    quota = _number(service.get("cpu_quota")) / (_number(service.get("cpu_period")) or 100_000)
-    cores = _number(most.get("cpus") or service.get("cpus") or service.get("cpu_count"))
-    cores = cores or quota or _number(service.get("cpu_percent")) / 100
-    share = min(_number(least.get("cpus")) or _number(service.get("cpu_shares")) / 1024, cores or math.inf)
+    cores, share = _cores(service, most.get("cpus"), least.get("cpus"))
     memory = size(least.get("memory") or service.get("mem_reservation"))
     limit = size(most.get("memory") or service.get("mem_limit")) or _enough(draft, memory)
-    pairs = {"limits": (limit, cores or (share if share > 1 else 0)), "requests": (memory, share)}
+    pairs = {"limits": (limit, cores), "requests": (memory, share)}
     found = {kind: {"memory": text, "cpu": cpu and f"{math.ceil(cpu * 1000)}m"} for kind, (text, cpu) in pairs.items()}
     return {kind: kept for kind, each in found.items() if (kept := {key: text for key, text in each.items() if text})}
+
+
+def _cores(service: Data, most: str | None, least: str | None) -> tuple[float, float]:
+    """Return limit and request. A request must fit into the platform's limit of one core, or raise it."""
+    quota = _number(service.get("cpu_quota")) / (_number(service.get("cpu_period")) or 100_000)
+    limit = _number(most or service.get("cpus") or service.get("cpu_count"))
+    limit = limit or quota or _number(service.get("cpu_percent")) / 100
+    share = min(_number(least) or _number(service.get("cpu_shares")) / 1024, limit or math.inf)
+    return limit or (share if share > 1 else 0), share
 
 
 def _enough(draft: Draft, requested: str) -> str:

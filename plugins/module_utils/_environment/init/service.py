@@ -70,10 +70,10 @@ def describe(group: Group, application: compose.Application, users: Counter[str]
     mounts.of_image(draft, main)
     variables.describe(draft, variables.of(main, application.values), main.get("env_file", []))
     if line := group.procfile.pop("release", None):
-        _migration(draft, commands.of_line(line, line.where), line.where)
+        commands.migrate(draft, commands.of_line(line, line.where), line.where)
+    _start(group)
     for name, each in group.others.items():
         _other(group, name, each, application)
-    _start(group)
     _procfile(group)
     running.probes(draft, main)
     draft.container |= {"resources": amounts} if (amounts := running.amounts(draft, main)) else {}
@@ -126,57 +126,42 @@ def _migrates(draft: Draft, name: str, service: Data, application: compose.Appli
     return awaited or "migrat" in name or bool(commands.MIGRATION.search(re.split(r"&&|;", line.rstrip("; \n"))[-1]))
 
 
-def _migration(draft: Draft, words: Sequence[str], where: str) -> None:
-    if "migrate" in draft.ours:
-        draft.ask(where, "a second migration", "a service has one", "both in migrate: {command: [sh, -c, A && B]}")
-    elif words:
-        draft.ours["migrate"] = {"command": commands.carried(draft, words)}
-
-
 def _other(group: Group, name: str, service: Data, application: compose.Application) -> None:
     draft, where = group.draft, place(name)
     ours = variables.of(group.main, application.values)
     given = variables.of(service, application.values)
-    carried = variables.carried(draft, given)
-    differing = {key: text for key, text in carried.items() if given[key] != ours.get(key)}
+    differing = {key: text for key, text in variables.carried(draft, given).items() if given[key] != ours.get(key)}
     own = {key: text for key, text in differing.items() if text != draft.variables.get(key)}
     for key in [key for key in (*_OF_A_PROCESS, "env_file") if key in service and service[key] != group.main.get(key)]:
         draft.ask(where, f"{key} of {name}", "a process has that of the main container", "the same for both")
     for source in sorted(mounts.named(service) - mounts.named(group.main)):
-        draft.ask(
-            where,
-            f"the volume {source} of {name}",
-            "a process has the main container's",
-            "it under `volumes` there",
-        )
-    if _migrates(draft, name, service, application):
-        for key in sorted(own.keys() & draft.variables.keys()):
-            draft.ask(where, f"{key} of {name}", "a migration has the main container's variables", "it in its command")
-        for key in sorted(service.keys() & {"volumes", "deploy", "mem_limit", "cpus", "healthcheck"}):
-            draft.note(
-                where,
-                f"{key} of {name}",
-                "a migration has no volumes and probes, and the main container's limits",
-            )
-        draft.variables = own | draft.variables
-        _migration(draft, _program(draft, service), where)
+        why = "a process has the volumes of the main container"
+        draft.ask(where, f"the volume {source} of {name}", why, "it under `volumes` there")
+    if not _migrates(draft, name, service, application):
+        _worker(group, name, service, own)
         return
-    entry, arguments = _parts(draft, service)
-    keeps_entry = service.get("entrypoint") is None and group.main.get("entrypoint") is None and not group.start
-    more = {"variables": own, "resources": running.amounts(draft, service)}
+    for key in sorted(own.keys() & draft.variables.keys()):
+        draft.ask(where, f"{key} of {name}", "a migration has the main container's variables", "it in its command")
+    for key in sorted(service.keys() & {"volumes", "deploy", "mem_limit", "cpus", "healthcheck"}):
+        draft.note(where, f"{key} of {name}", "a migration has no volumes, and the main container's limits")
+    draft.variables = own | draft.variables
+    commands.migrate(draft, _program(draft, service), where)
+
+
+def _worker(group: Group, name: str, service: Data, own: Mapping[str, str]) -> None:
+    draft = group.draft
+    more: Data = {"variables": own, "resources": running.amounts(draft, service)}
     more |= {"livenessProbe": running.probe(draft, service.get("healthcheck", {}))}
     more = {key: value for key, value in more.items() if value} | running.drain(draft, service, 3600)
     more |= {"replicas": _replicas(service)} if _replicas(service) != 1 else {}
     if service.get("ports") or service.get("expose"):
         why = "a process gets no requests"
-        draft.ask(where, f"the ports of {name}", why, "a score.yaml of its own, in another folder")
-    _process(
-        draft,
-        name,
-        "args" if keeps_entry and arguments else "command",
-        arguments if keeps_entry and arguments else [*entry, *arguments],
-        more,
-    )
+        draft.ask(place(name), f"the ports of {name}", why, "a score.yaml of its own, in another folder")
+    entry, arguments = _parts(draft, service)
+    if arguments and service.get("entrypoint") is None and "command" not in draft.container:
+        _process(draft, name, "args", arguments, more)
+    else:
+        _process(draft, name, "command", [*entry, *arguments], more)
 
 
 def _process(draft: Draft, name: str, key: str, words: Sequence[str], more: Mapping[str, object]) -> None:

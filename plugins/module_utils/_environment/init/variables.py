@@ -126,7 +126,13 @@ def describe(draft: Draft, environment: Mapping[str, str], env_files: Sequence[D
     draft.variables |= {name: text for name, text in new.items() if name in own or text != escaped(given[name])}
     connections.complete(draft, given)
     draft.variables |= {name: text for name, text in _expected(draft).items() if name not in given}
-    for _ in inherited if "envFile" in draft.ours else ():  # a line that gets into score.yaml may displace the next
+    if "envFile" in draft.ours:
+        _take_refused(draft, new)
+
+
+def _take_refused(draft: Draft, new: Mapping[str, str]) -> None:
+    """Set the variables whose lines `envFile` refuses. Each may be the reason to refuse a further line."""
+    for _ in new:
         listed = {
             "metadata": {"slipway": draft.ours},
             "containers": {"web": {"image": ".", "variables": draft.variables}},

@@ -68,18 +68,18 @@ def read(argv: Sequence[str], environments: Collection[str], services: Callable[
     """Raise ``InvalidInput`` with the word that was probably meant. ``services``: those of an environment, for the examples of the help."""
     environment, verb = (*argv, "", "")[:2]
     shown = environment if environment in environments else "local" if "local" in environments else min(environments, default="local")
+    if environment == "init" and (environment not in environments or verb not in VERBS):
+        return _arguments(Line("", "init"), list(argv[1:]))
+    if verb == "init" and environment not in _HELP:
+        raise InvalidInput("init takes no environment: ./slipway init FOLDER")
     line = _read(argv, environment, verb, environments, shown)
     return Line(help=line.help.replace("{service}", next(iter(services(shown)), "SERVICE"))) if line.help else line
 
 
 def _read(argv: Sequence[str], environment: str, verb: str, environments: Collection[str], shown: str) -> Line:
-    if not argv or environment in _HELP or (environment in {*environments} - {"init"} and verb in ("", *_HELP)):
+    if not argv or environment in _HELP or (environment in environments and verb in ("", *_HELP)):
         named = [word for word in argv[1:] if word in _ALL]
         return Line(help=_verb_help(named[0], shown) if named else _help(environments, shown))
-    if environment == "init" and (environment not in environments or verb not in VERBS):
-        return _arguments(Line("", "init"), list(argv[1:]))
-    if verb == "init":
-        raise InvalidInput("init takes no environment: ./slipway init FOLDER")
     if environment not in environments:
         if environment in VERBS and verb in _HELP:
             return Line(help=_verb_help(environment, shown))
