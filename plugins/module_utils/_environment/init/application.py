@@ -9,6 +9,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -35,6 +36,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
+_FIRST = ("web", "app", "api")
 _OF_A_BUILD = ("context", "dockerfile", "target")
 _FOR_A_SERVER = {
     images.PROXY: (
@@ -73,7 +75,7 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     groups = _groups(project, found, _kinds(project, found, choices), choices, name)
     for group in groups:
-        if file := group.draft.source.first("Procfile"):
+        if group.draft.folder == group.draft.source.below and (file := group.draft.source.first("Procfile")):
             path = joined(group.draft.source.below, file)
             group.procfile = procfile.read(project.folder.text(path), path)
             group.serves = group.serves and ("web" in group.procfile or not group.procfile or bool(found.services))
@@ -95,6 +97,7 @@ def _compose_files(project: Project) -> list[str]:
 def _learn(project: Project, found: compose.Application) -> None:
     """Remember each password before any text is carried over."""
     hidden = project.hidden
+    hidden.public |= {project.folder.root.name, *(re.split("[./]", name)[0] for name in project.folder.files)}
     for name, each in {**found.services, **found.inactive}.items():
         given = each.get("environment", {}) | each.get("build", {}).get("args", {})
         for key, value in given.items():
@@ -104,7 +107,7 @@ def _learn(project: Project, found: compose.Application) -> None:
                 given = interpolation.variables(project.folder, file, hidden) | given
         for command in (each.get("command"), each.get("entrypoint"), each.get("healthcheck", {}).get("test")):
             commands.learn(hidden, listed(command))
-        hidden.public |= {name, *(value for key, value in given.items() if re.search(r"_(?:USER|DB|DATABASE)\Z", key))}
+        hidden.public |= {name, *(value for key, value in given.items() if re.search(r"_(?:USER(?:NAME)?|DB|DATABASE)\Z", key))}
 
 
 def _known(project: Project, each: Data) -> images.Known:
@@ -208,10 +211,18 @@ def _groups(
             why, instead = _FOR_A_SERVER[kinds[key]]
             project.notes.append(Note(place(key), key, why, instead.format(key), kinds[key] == images.SERVER))
     _check_images(by_image, choices)
-    members = sorted(by_image.values(), key=lambda each: not any(one.get("ports") for one in each.values()))
-    members = [each for each in members if _has_a_folder(project, each, members)]
+    members = [part for each in by_image.values() for part in _apart(project, each)]
+    members.sort(key=lambda each: not any(one.get("ports") for one in each.values()))
+    members = [each for each in members if _is_wanted(project, each, members)]
     fronts = [found.services[key] for key, kind in kinds.items() if kind == images.PROXY]
-    groups = [_group(project, each, name if len(members) == 1 else "", choices, fronts) for each in members]
+    groups: list[Group] = []
+    for each in members:
+        first = min(each, key=partial(_rank, each))
+        build = each[first].get("build", {})
+        folder = _folder(build, first, list(map(_context, members)), [group.draft.folder for group in groups])
+        own = name if len(members) == 1 or folder == "." else label(f"{choices.name}-{first}")
+        draft = Draft(project, own, folder, Source(project.folder, build.get("context", "")))
+        groups.append(_group(draft, first, each, choices, fronts))
     return groups or [_whole_folder(project, found, choices, name)]
 
 
@@ -233,37 +244,54 @@ def _check_images(by_image: dict[tuple[str, ...], dict[str, Data]], choices: Cho
             raise InvalidInput(f"{place(image)}: {name} has the unknown image {image}, and no `build`; {ways}")
 
 
-def _has_a_folder(project: Project, members: dict[str, Data], all_: list[dict[str, Data]]) -> bool:
-    def context(each: dict[str, Data]) -> str:
-        return str(next(iter(each.values())).get("build", {}).get("context", ""))
+def _apart(project: Project, members: dict[str, Data]) -> list[dict[str, Data]]:
+    """A process gets no requests. So each further member with ports is a service, if it has a Dockerfile to share."""
+    build = next(iter(members.values())).get("build", {"context": "", "dockerfile": "ready-made"})
+    serving = sorted((name for name, each in members.items() if each.get("ports")), key=lambda name: name not in _FIRST)
+    own = serving[1:] if "dockerfile" in build or project.folder.first(build["context"], *building.NAMES) else []
+    return [{name: each for name, each in members.items() if name not in own}, *({name: members[name]} for name in own)]
 
-    if not context(members) or next(each for each in all_ if context(each) == context(members)) is members:
+
+def _context(members: dict[str, Data]) -> str:
+    return str(next(iter(members.values())).get("build", {}).get("context", ""))
+
+
+def _is_wanted(project: Project, members: dict[str, Data], all_: list[dict[str, Data]]) -> bool:
+    """Leave out a further image of a folder that only watches its source, as for assets."""
+    context = _context(members)
+    is_first = next(each for each in all_ if _context(each) == context) is members
+    if is_first or any(each.get("ports") or context not in mounts.named(each) for each in members.values()):
         return True
-    for name, each in members.items():
-        why = "is a second image from the same folder, which has a single score.yaml"
-        watches = not each.get("ports") and context(members) in mounts.named(each)
-        project.notes.append(
-            Note(place(name), name, why, "a score.yaml in another folder, if it must run", not watches),
-        )
+    why = "mounts the source, and has no ports, so it seems to be for development"
+    project.notes += [Note(place(name), name, why, "its steps in the Containerfile") for name in members]
     return False
 
 
-def _group(project: Project, members: dict[str, Data], name: str, choices: Choices, fronts: list[Data]) -> Group:
-    def rank(key: str) -> tuple[bool, ...]:
-        each = members[key]
-        return (not each.get("ports"), not each.get("expose"), "migrat" in key, key not in ("web", "app", "api"))
+def _folder(build: Data, name: str, contexts: Sequence[str], taken: Sequence[str]) -> str:
+    """Return the folder for score.yaml. Services with one context each take that of their Dockerfile, or a new one."""
+    context = build.get("context", "")
+    beside = joined(context, posixpath.dirname(build.get("dockerfile", "")))
+    wanted = [beside] if contexts.count(context) > 1 else [context]
+    new = [joined(context, f"{label(name)}{end}") for end in ("", "-service")]
+    alone = ["."] if len(contexts) == 1 else []
+    free = (each for each in (*(wanted if context else alone), *new) if each not in taken)
+    return next((each for each in free if each == context or each not in contexts), new[-1])
 
-    first = min(members, key=rank)
-    main, below = members[first], members[first].get("build", {}).get("context", "")
-    if below and not project.folder.is_folder(below):
+
+def _rank(members: dict[str, Data], name: str) -> tuple[bool, ...]:
+    each = members[name]
+    return (not each.get("ports"), not each.get("expose"), "migrat" in name, name not in _FIRST)
+
+
+def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices, fronts: list[Data]) -> Group:
+    main, below = members[first], draft.source.below
+    if below and not draft.project.folder.is_folder(below):
         raise InvalidInput(f"{place(below)}: the context {unmarked(below)} of {first} is no folder here; correct it")
-    if below and choices.dockerfile and name:
+    if below and choices.dockerfile and (below == "." or choices.dockerfile.startswith(f"{below}/")):
         main["build"]["dockerfile"] = posixpath.relpath(f"/{choices.dockerfile}", f"/{below}")
-    own = name or label(f"{choices.name}-{first}")
-    draft = Draft(project, own, below or ("." if name else label(first)), Source(project.folder, below))
     if not below:
         draft.container["image"], draft.image = main["image"], dockerfile.Image(main["image"])
-    project.peers |= dict.fromkeys(_hosts(first, main), draft)
+    draft.project.peers |= dict.fromkeys(_hosts(first, main), draft)
     behind = any(first in (front.get("depends_on") or front.get("links") or [first]) for front in fronts)
     return Group(draft, main, {key: each for key, each in members.items() if key != first}, serves=behind)
 

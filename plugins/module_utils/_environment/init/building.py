@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore, secrets
 
 NAMES = ("Containerfile", "Dockerfile", "dockerfile")
 _DEBUGGERS = (2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729)
@@ -41,14 +41,25 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
 
 def _settings(draft: Draft, build: Data, file: str, arguments: dict[str, str]) -> None:
     inside, target = posixpath.relpath(f"/{file}", f"/{draft.folder}"), build.get("target", "")
-    if leaves(inside):
+    if leaves(posixpath.relpath(f"/{file}", f"/{build['context']}")):
         hint = "move it into the context, and name it there"
         raise InvalidInput(f"{place(build.get('dockerfile'))}: {file} is outside the build's context; {hint}")
-    is_usual = inside == (draft.source.first(*NAMES[:2]) or NAMES[0])
-    settings = {"containerfile": "" if is_usual else inside, "target": target, "args": arguments}
+    is_usual = file == (draft.project.folder.first(draft.folder, *NAMES[:2]))
+    context = posixpath.relpath(f"/{build['context']}", f"/{draft.folder}")
+    settings: Data = {"context": "" if context == "." else context, "containerfile": "" if is_usual else inside}
+    settings |= {"target": target, "args": arguments, "secrets": _secrets(draft, build)}
     draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
     if target.lower().startswith("dev"):
         draft.ask(place(target), f"the stage {target}", "seems to be for development", "build: {target: STAGE}")
+
+
+def _secrets(draft: Draft, build: Data) -> list[str]:
+    items = [each if isinstance(each, dict) else {"source": each} for each in build.get("secrets", [])]
+    given = [each.get("target") or each.get("source", "") for each in items]
+    for name in filter(None, given):
+        line = f"export {secrets.variable(name)}_FILE=FILE"
+        draft.ask(place(name), f"the build's secret {name}", "its value comes from the run's environment", line)
+    return list(dict.fromkeys(filter(None, given)))
 
 
 def _recipe(draft: Draft, service: Data, web: Sequence[str]) -> str:
@@ -62,7 +73,8 @@ def _arguments(draft: Draft, given: Data) -> dict[str, str]:
     for name, value in given.items():
         if passwords.is_named(name, value or "?") or draft.project.hidden.are_in(value or ""):
             why = "is a password, which an argument would leave in the image"
-            draft.ask(place(name), f"build.args.{name}", why, f"RUN --mount=type=secret,id={name} in the Dockerfile")
+            line = f"metadata.slipway.build.secrets: [{name}], and RUN --mount=type=secret,id={name},env={name}"
+            draft.ask(place(name), f"build.args.{name}", why, line)
         elif value is None or MARK.search(value) or not re.fullmatch(r"[A-Za-z_]\w*", name, re.ASCII):
             draft.ask(
                 place(name),

@@ -173,4 +173,4 @@ def _volume(value: Any, base: str) -> Data:
         source, target, options = [*parts, ""][:3] if len(parts) > 1 else ("", parts[0], "")
         kind = "bind" if re.match(r"[./~\ue000]|[A-Z]:", source) else "volume"
         value = {"type": kind, "source": source, "target": target, "read_only": str("ro" in options.split(","))}
-    return value | ({"source": _path(base, value.get("source", "."))} if value["type"] == "bind" else {})
+    return {**value, **({"source": _path(base, value.get("source", "."))} if value["type"] == "bind" else {})}

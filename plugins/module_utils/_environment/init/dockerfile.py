@@ -12,10 +12,10 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import dotenv
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder.containerfile import _instructions as instructions
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import parsing
 
 _UNSET = re.compile(r"\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)\}")
 _LONGEST = 4096  # variables that repeat each other would grow without end
@@ -49,33 +49,25 @@ class Image:
 
 def read(text: str, file: str, target: str, arguments: dict[str, str]) -> Image:
     """Return the stage ``target``, or the last one."""
-    stages: dict[str, Image] = {}
-    name, above = "", dict[str, str]()
-    known = above
-    for each in instructions(text, file):
-        rest = Word(re.sub(r"[\\`][ \t]*\n", "", re.sub(r"(?m)^\s*#.*\n", "", each.rest)), f"{file}:{each.line}")
-        if each.word == "ARG":
-            for key, equals, value in (word.partition("=") for word in _words(_filled(rest, known))):
-                known[key] = arguments.get(key, value if equals else above.get(key, ""))
-        elif each.word == "FROM":
-            base, *more = [word for word in _words(_filled(rest, above)) if not word.startswith("--")] or [""]
-            name, known = more[1].lower() if len(more) == 2 else f"#{each.line}", {}
-            parent = stages.get(base.lower(), Image(base))
-            stages.pop(name, None)
-            stages[name] = parent
-        elif each.word and name:
-            stages[name] = _after(stages[name], each.word, rest, known | stages[name].variables)
-    if not stages:
+    parsed = parsing.parse(text, file, arguments)
+    if not parsed.stages:
         raise InvalidInput(f"{file} has no FROM; begin it with the base image, or remove the file")
-    if target and target.lower() not in stages:
-        hint = did_you_mean(target, [each for each in stages if each[0] != "#"]) or "remove `target`"
+    if not (stage := parsed.stage(target) if target else parsed.stages[-1]):
+        hint = did_you_mean(target, [each.name for each in parsed.stages if each.name]) or "remove `target`"
         raise InvalidInput(f"{file} has no stage `{target}`; {hint}")
-    return stages[target.lower() or name]
+    chain = [stage]
+    while parent := chain[0].parent:
+        chain.insert(0, parent)
+    image = Image(chain[0].base)
+    for each in (each for one in chain for each in one.instructions if each.word):
+        known = {name: value or "" for name, value in each.variables.items()}
+        image = _after(image, each.word, Word(each.joined, f"{file}:{each.line}"), known)
+    return image
 
 
 def _after(image: Image, word: str, rest: Word, known: dict[str, str]) -> Image:
     text = _filled(rest, known)
-    words = tuple(Word(each, rest.where) for each in _list(text) or _words(text))
+    words = tuple(Word(each, rest.where) for each in parsing.as_list(text) or _words(text))
     if word == "ENV" and words:
         pairs = [each.partition("=")[::2] for each in words] if "=" in words[0] else [(words[0], " ".join(words[1:]))]
         return replace(image, variables=image.variables | {Word(key, rest.where): value for key, value in pairs})
@@ -92,7 +84,8 @@ def _after(image: Image, word: str, rest: Word, known: dict[str, str]) -> Image:
         "ENTRYPOINT": replace(image, entrypoint=_program(rest)),
         "CMD": replace(image, command=_program(rest)),
     }
-    return changed.get(word) or replace(image, steps=f"{image.steps}{word} {text}\n"[-APPLICATION.size // 16 :])
+    step = f"{word} {text}\n" if word in ("RUN", "COPY", "ADD") else ""
+    return changed.get(word) or replace(image, steps=(image.steps + step)[-APPLICATION.size // 16 :])
 
 
 def _filled(text: str, known: dict[str, str]) -> str:
@@ -108,13 +101,6 @@ def _words(text: str) -> list[str]:
     return text.split()
 
 
-def _list(text: str) -> list[str]:
-    with suppress(ValueError):
-        value = read_json(text, "", APPLICATION) if text.startswith("[") else None
-        return value if isinstance(value, list) and all(isinstance(each, str) for each in value) else []
-    return []
-
-
 def _program(rest: Word) -> tuple[str, ...]:
-    words = [] if rest.replace(" ", "") == "[]" else _list(rest) or ["sh", "-c", rest]
+    words = [] if rest.replace(" ", "") == "[]" else parsing.as_list(rest) or ["sh", "-c", rest]
     return tuple(Word(each, rest.where) for each in words)

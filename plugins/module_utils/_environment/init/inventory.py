@@ -42,7 +42,7 @@ def _document(text: str) -> Document | None:
 
 def find(inventory: Path) -> Listing | None:
     """Return None unless a single file sets the list, at a single place."""
-    texts = {}
+    texts: dict[Path, bytes] = {}
     for pattern in ("*", "*_vars/*", "*_vars/*/*"):
         for path in inventory.glob(pattern):
             with suppress(OSError, ValueError):

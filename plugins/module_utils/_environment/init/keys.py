@@ -25,7 +25,7 @@ CARRIED = frozenset(
         "cpu_quota cpu_shares depends_on depends_on.*.condition deploy entrypoint env_file env_file.path "
         "env_file.required environment expose extends healthcheck image links mem_limit mem_reservation ports profiles "
         "scale secrets stop_grace_period tmpfs user volumes "
-        + _below("build", "context dockerfile target args")
+        + _below("build", "context dockerfile target args secrets secrets.source secrets.target")
         + _below("configs", "source target mode")
         + _below("secrets", "source target mode")
         + _below("deploy", "replicas resources resources.limits resources.reservations")
@@ -78,7 +78,6 @@ REASONS = (
     Reason("labels label_file build.labels", "the image decides", "LABEL in the Containerfile"),
     Reason("init", "the image decides", "tini as the ENTRYPOINT of the Containerfile"),
     Reason("build.dockerfile_inline", "a build reads a file", "its text in a Containerfile", True),
-    Reason("build.secrets", "a build takes a secret by its name", "metadata.slipway.build.secrets: [NAME]", True),
     Reason(
         _below("build", _OF_THE_BUILDER),
         "a build gets only its folder, and has the builder's settings",
@@ -122,7 +121,10 @@ REASONS = (
         "a file comes from the folder or from score.yaml",
         "files: {/etc/NAME: {source: FILE}} in the container",
     ),
-    Reason("configs.uid configs.gid secrets.uid secrets.gid", "the container's user can read its files"),
+    Reason(
+        "configs.uid configs.gid secrets.uid secrets.gid " + _below("build.secrets", "uid gid mode"),
+        "the container's user can read its files",
+    ),
     Reason(
         "external_links provider models /models",
         "the inventory provides what exists already",

@@ -22,7 +22,7 @@ _ABOUT_ONE = re.compile(
 _SWITCHES = ("", "true", "false", "yes", "no", "on", "off", "0", "1", "none", "null")
 _IN_URL = re.compile(r"://[^\s/:@]*:(?P<password>[^\s]+)@|://(?P<token>[\w.~-]{16,})@")
 _SETTING = re.compile(r"([A-Za-z][\w.-]{0,80})[\"']?\s?[=:]\s?[\"']?(?![/$<{%])([^\s\"';&,]+)")
-_DISTINCT = 6  # a shorter text may be a part of another by chance
+_WEAK = re.compile(r".{1,5}|[a-z]{1,8}")  # such a text may be a part of another by chance
 
 MARK = re.compile("\ue000(\\w+)\ue001")
 """Stands for a variable whose value is a password or unknown. So the value is never in a text."""
@@ -58,8 +58,8 @@ class Passwords:
     def pattern(self) -> re.Pattern[str]:
         """Return an expression that finds each known password."""
         values = sorted(self.known.keys() - self.public, key=lambda each: (-len(each), each))
-        alone = r"(?<![\w.]){}(?![\w.])"
-        parts = [re.escape(each) if len(each) >= _DISTINCT else alone.format(re.escape(each)) for each in values]
+        alone = r"(?<![\w./]){}(?![\w./])"
+        parts = [alone.format(re.escape(each)) if _WEAK.fullmatch(each) else re.escape(each) for each in values]
         return re.compile("|".join(parts) or "(?!)")
 
     def are_in(self, text: str) -> bool:

@@ -64,15 +64,14 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
     listing = inventory.find(environment) if environment else None
     missing = [each for each in items if not _is_listed(project_dir, listing.items if listing else [], each)]
     text = inventory.added(listing, missing) if listing and missing else ""
-    notes = dict.fromkeys(project.notes) if same else {}  # a score.yaml of the team may have settled them
     return Plan(
         new,
         [folder.path(joined(each.folder, FILE_NAME)) for each in old],
         missing,
         (listing.path, text) if listing and text else None,
         [] if text else missing,
-        [(each.name, name) for each in same for name in score_text.to_set(each)],
-        [replace(each, what=_public(project, each.what), instead=_public(project, each.instead)) for each in notes],
+        _secrets(same),
+        _notes(project) if same else [],  # a score.yaml of the team may have settled them
     )
 
 
@@ -82,6 +81,15 @@ def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:
     if unknown := MARK.search("".join(new.values())):
         raise InvalidInput(f"a path or name needs the variable {unknown[1]}; set it in .env, or write its value")
     return new
+
+
+def _secrets(drafts: Sequence[Draft]) -> list[tuple[str, str]]:
+    return [(each.name, name) for each in drafts for name in score_text.to_set(each)]
+
+
+def _notes(project: Project) -> list[Note]:
+    notes = dict.fromkeys(project.notes)
+    return [replace(each, what=_public(project, each.what), instead=_public(project, each.instead)) for each in notes]
 
 
 def _public(project: Project, text: str) -> str:
@@ -137,7 +145,7 @@ def apply(plan: Plan) -> None:
     """The inventory comes last, and score.yaml after its Containerfile. So a repeated run completes a broken one."""
     try:
         for path, text in plan.new.items():
-            path.parent.mkdir(exist_ok=True)
+            path.parent.mkdir(parents=True, exist_ok=True)
             files.write(path, text, 0o644)
         if plan.edit:
             files.write(*plan.edit, stat.S_IMODE(plan.edit[0].stat().st_mode))

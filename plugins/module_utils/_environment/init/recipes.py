@@ -53,7 +53,7 @@ class _Recipe:
 
 def write(draft: Draft, port: int, has_command: bool) -> str:
     """Add the files to the draft, and return the Containerfile; "" if the language has no recipe."""
-    if draft.source.language not in _RECIPES:
+    if draft.source.language not in _RECIPES or draft.folder != draft.source.below:
         return ""
     recipe = _RECIPES[draft.source.language](draft, port)
     lines = ["# Written by `./slipway init`, and yours from now on.", *recipe.lines]

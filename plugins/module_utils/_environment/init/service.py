@@ -226,7 +226,8 @@ def _usual_migration(draft: Draft) -> None:
         "bin/rails db:migrate": source.first("bin/rails"),
         "php artisan migrate --force": source.first("artisan"),
     }
-    if found := next((line for line, fits in ways.items() if fits), ""):
+    found = next((line for line, fits in ways.items() if fits), "")
+    if found and draft.folder == source.below:  # of several services with one source, only the first migrates
         draft.ours["migrate"] = {"command": found.split()}
         return
     switch = next((name for name in sorted(source.reads) if re.fullmatch(r"(?:RUN|AUTO)_MIGRAT(?:IONS|E)", name)), "")

@@ -177,7 +177,7 @@ def _is_needed(name: str, value: str) -> bool:
 def _expected(draft: Draft) -> dict[str, str]:
     """Return the variables that the source reads, and whose defaults do not work here."""
     reads, folder = draft.source.reads, draft.project.folder
-    example = interpolation.example(folder, joined(draft.folder, ".env")) if draft.source.below else ""
+    example = interpolation.example(folder, joined(draft.source.below, ".env")) if draft.source.below else ""
     usual = dict(re.findall(r"(?m)^(?:export )?(\w+)=[\"']?([^\s\"']*)", folder.glance(example) if example else ""))
     found = {name: _own_address(draft, name, usual.get(name, "")) for name in sorted(reads)}
     keys = set(filter(_RANDOM.fullmatch, reads)) | ({"SECRET_KEY_BASE"} if draft.source.needs("rails") else set())

@@ -121,6 +121,15 @@ def test_connections_become_placeholders(tmp_path, image, given, wanted):
     assert [found[name].replace("${resources.it.", "<").replace("}", ">") for name in given] == wanted
 
 
+@pytest.mark.parametrize("password", ["app", "example", "postgres"])
+def test_a_password_that_is_a_common_word_changes_nothing_else(tmp_path, password):
+    web = {"build": ".", "command": "celery -A app", "environment": {"FROM": "a@example.org", "TYPE": "postgres"}}
+    services = {"web": web, "db": {"image": "postgres", "environment": {"POSTGRES_PASSWORD": password}}}
+    app = described(tmp_path, services, **{"app.py": ""})
+    assert app.score()["containers"]["web"]["args"] == ["celery", "-A", "app"]
+    assert variables(app).items() >= web["environment"].items()
+
+
 def test_variables_that_only_the_source_names(tmp_path):
     services = {"web": {"build": ".", "environment": ["REDIS_HOST=cache"]}, "cache": {"image": "redis"}}
     app = described(tmp_path, services, **{"app.js": "const { REDIS_PASSWORD } = process.env; env.JWT_SECRET"})
@@ -148,8 +157,8 @@ def test_files_are_joined_as_compose_does(tmp_path):
     )
     assert app.score()["resources"]["db"] == {"type": "postgres"}
     assert "--profile p" in app.said
-    other = Application.of(tmp_path / "b", files).init("--file", "compose.yaml", "--profile", "p").score()
-    assert (other["containers"]["web"]["args"], list(other["metadata"]["slipway"]["processes"])) == (["a"], ["job"])
+    other = Application.of(tmp_path / "b", files).init("--file", "compose.yaml", "--profile", "p")
+    assert [other.score(each)["containers"]["web"]["args"] for each in (".", "job")] == [["a"], ["a"]]
 
 
 def test_several_services_call_each_other_and_share_a_database(tmp_path):
@@ -175,6 +184,21 @@ def test_several_services_call_each_other_and_share_a_database(tmp_path):
     assert ("dns" in front["resources"], "dns" in api["resources"]) == (True, False)
     assert app.score("search")["containers"]["web"]["image"] == "acme/search:1"
     assert {"name": "api", "source": "shop/api", "replicas": 2} in app.items()
+
+
+def test_services_with_one_context(tmp_path):
+    services = {
+        "web": {"build": {"secrets": ["npmrc"]}, "ports": [8000]},
+        "admin": {"build": ".", "command": "admin", "ports": [9000]},
+        "api": {"build": {"dockerfile": "apps/api/Dockerfile"}},
+    }
+    app = described(tmp_path, services, **{"apps/api/Dockerfile": DOCKERFILE})
+    assert {each["name"]: app.score(each["source"][5:])["metadata"]["slipway"]["build"] for each in app.items()} == {
+        "shop": {"secrets": ["npmrc"]},
+        "admin": {"context": "..", "containerfile": "../Dockerfile"},
+        "api": {"context": "../.."},
+    }
+    assert "SLIPWAY_BUILD_SECRET_NPMRC" in app.said
 
 
 def test_a_dockerfile_alone(tmp_path):

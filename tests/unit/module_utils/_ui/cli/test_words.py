@@ -38,6 +38,8 @@ def test_words_of_a_program_stay_as_they_are(text, own, options, rest):
     [
         ("prdo logs", "did you mean `prod`"),
         ("logs prod", "./slipway prod logs"),
+        ("prod init shop", "./slipway init FOLDER"),
+        ("init shop --dry-run", "`--check`"),
         ("prod ssh", "did you mean `shell`"),
         ("prod logs --folow", "did you mean `--follow`"),
         ("prod deploy --tags ingress", "did you mean `--role`"),
