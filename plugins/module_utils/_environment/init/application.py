@@ -85,6 +85,7 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
         _connect(group, len(groups) == 1)
         service.describe(group, found, users)
     _share(project, [group.draft for group in groups])
+    _share_keys(name, [group.draft for group in groups])
     _notes(project, found, groups, choices)
     return [group.draft for group in groups]
 
@@ -107,7 +108,8 @@ def _learn(project: Project, found: compose.Application) -> None:
                 given = interpolation.variables(project.folder, file, hidden) | given
         for command in (each.get("command"), each.get("entrypoint"), each.get("healthcheck", {}).get("test")):
             commands.learn(hidden, listed(command))
-        hidden.public |= {name, *(value for key, value in given.items() if re.search(r"_(?:USER(?:NAME)?|DB|DATABASE)\Z", key))}
+        names = [value for key, value in given.items() if re.search(r"_(?:USER(?:NAME)?|DB|DATABASE)\Z", key)]
+        hidden.public |= {name, *names}
 
 
 def _known(project: Project, each: Data) -> images.Known:
@@ -358,6 +360,14 @@ def _share(project: Project, drafts: Sequence[Draft]) -> None:
         else:
             line = f"resources.{label(server.name)}: {{type: {server.type}}}"
             project.notes.append(Note(place(server.name), server.name, "no service names it", line, matters=True))
+
+
+def _share_keys(application: str, drafts: Sequence[Draft]) -> None:
+    """Services with a key of the same name check each other's signatures."""
+    keys = [(name, each) for draft in drafts for name, each in draft.resources.items() if each == {"type": "secret"}]
+    counts = Counter(name for name, _ in keys)
+    for name, each in keys:
+        each |= {"id": label(f"{application}-{name}", 60)} if counts[name] > 1 else {}
 
 
 def _notes(project: Project, found: compose.Application, groups: Sequence[Group], choices: Choices) -> None:

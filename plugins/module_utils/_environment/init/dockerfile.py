@@ -60,7 +60,7 @@ def read(text: str, file: str, target: str, arguments: dict[str, str]) -> Image:
         chain.insert(0, parent)
     image = Image(chain[0].base)
     for each in (each for one in chain for each in one.instructions if each.word):
-        known = {name: value or "" for name, value in each.variables.items()}
+        known = {name: value or image.variables.get(name, "") for name, value in each.variables.items()}
         image = _after(image, each.word, Word(each.joined, f"{file}:{each.line}"), known)
     return image
 

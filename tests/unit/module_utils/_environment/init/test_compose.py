@@ -162,7 +162,7 @@ def test_files_are_joined_as_compose_does(tmp_path):
 
 
 def test_several_services_call_each_other_and_share_a_database(tmp_path):
-    database = {"DATABASE_URL": "postgres://db/x"}
+    database = {"DATABASE_URL": "postgres://db/x", "JWT_SECRET": "same"}
     services = {
         "front": {"build": "front", "environment": {"API": "http://api:9000/v1", **database}},
         "api": {"build": "api", "environment": database, "scale": 2},
@@ -181,6 +181,7 @@ def test_several_services_call_each_other_and_share_a_database(tmp_path):
     assert variables(app, "front")["API"] == "http://${resources.api.host}:9000/v1"
     assert {"port": 9000} in api["service"]["ports"].values()
     assert front["resources"]["db"] == api["resources"]["db"] == {"type": "postgres", "id": "shop-db"}
+    assert front["resources"]["jwt-secret"] == api["resources"]["jwt-secret"] != {"type": "secret"}
     assert ("dns" in front["resources"], "dns" in api["resources"]) == (True, False)
     assert app.score("search")["containers"]["web"]["image"] == "acme/search:1"
     assert {"name": "api", "source": "shop/api", "replicas": 2} in app.items()
@@ -204,7 +205,7 @@ def test_services_with_one_context(tmp_path):
 def test_a_dockerfile_alone(tmp_path):
     text = """ARG BASE=node:22
         FROM ${BASE} AS base
-        ARG UID=1234
+        ENV UID='1234'
         ENV PORT=3000 \\
             # a comment
             DATA=/var/lib/shop
