@@ -102,13 +102,6 @@ def _formed(draft: Draft, server: Server, form: str) -> str:
     return re.sub(r"\{(\w+)\}", lambda found: draft.output(server, found[1]), form)
 
 
-def jdbc(draft: Draft, server: Server) -> str:
-    if server.type == "mysql":
-        return _formed(draft, server, "jdbc:mysql://{host}:{port}/{database}")
-    checked = f"?sslmode=verify-full&sslrootcert={authority(draft, server)}"
-    return _formed(draft, server, "jdbc:postgresql://{host}:{port}/{database}") + checked
-
-
 def authority(draft: Draft, server: Server) -> str:
     return f"/bindings/{draft.use(server)}/ca.crt"
 
@@ -122,9 +115,9 @@ def _url(draft: Draft, server: Server, found: re.Match[str]) -> str:
     query = filter(None, (found["query"] or "").split("&"))
     kept = [escaped(each) for each in query if not _OF_THE_LOGIN.search(each) and not draft.project.hidden.are_in(each)]
     start = _before_the_query(draft, server, found)
-    if start.startswith("jdbc:") and re.search("password=|@", found[0]):
+    if start.endswith(".jdbc}") and re.search("password=|@", found[0]):
         kept.append(_formed(draft, server, "user={username}&password={password}"))
-    has_query = "?" in start or (server.type == "postgres" and start.endswith(".uri}"))
+    has_query = start.endswith(".jdbc}") or (server.type == "postgres" and start.endswith(".uri}"))
     return start + "".join(f"{'&' if at or has_query else '?'}{each}" for at, each in enumerate(kept))
 
 
@@ -135,7 +128,7 @@ def _before_the_query(draft: Draft, server: Server, found: re.Match[str]) -> str
         return _formed(draft, server, f"redis{place}{found['path']}")
     if server.type not in ("postgres", "mysql") or scheme in ("postgres", "postgresql", "mysql"):
         return draft.output(server, "uri")
-    return jdbc(draft, server) if found["jdbc"] == "jdbc:" else _formed(draft, server, f"{scheme}{place}/{{database}}")
+    return _formed(draft, server, "{jdbc}" if found["jdbc"] == "jdbc:" else f"{scheme}{place}/{{database}}")
 
 
 def _keywords(draft: Draft, server: Server, text: str) -> str:
@@ -226,7 +219,7 @@ def _spring(draft: Draft, server: Server) -> dict[str, str]:
         found = {f"SPRING_DATASOURCE_{each.upper()}": draft.output(server, each) for each in ("username", "password")}
         profiles = [re.search(rf"/application-({KINDS[server.type].schemes})\.", name) for name in draft.source.files]
         chosen = next(({"SPRING_PROFILES_ACTIVE": each[1]} for each in profiles if each), {})
-        return {"SPRING_DATASOURCE_URL": jdbc(draft, server), **found, **chosen}
+        return {"SPRING_DATASOURCE_URL": draft.output(server, "jdbc"), **found, **chosen}
     outputs = {
         "redis": ("host", "port", "username", "password"),
         "amqp": ("host", "port", "username", "password", "vhost"),
@@ -237,7 +230,7 @@ def _spring(draft: Draft, server: Server) -> dict[str, str]:
 
 def _finish(draft: Draft, server: Server, given: Mapping[str, str]) -> None:
     name, is_bucket = draft.use(server), server.type == "s3"
-    has_login = _has(draft, server, "password", "secret_key") and _has(draft, server, "host", "endpoint")
+    has_login = _has(draft, server, "password", "secret_key") and _has(draft, server, "host", "endpoint", "jdbc")
     if not has_login and not _has(draft, server, "uri"):
         usual = KINDS[server.type].prefixes.split()[0]
         outputs = ("endpoint", "bucket", "access_key_id", "secret_key") if is_bucket else ("uri",)
@@ -253,7 +246,7 @@ def _finish(draft: Draft, server: Server, given: Mapping[str, str]) -> None:
 
 
 def _help_drivers(draft: Draft, server: Server) -> None:
-    if server.type == "postgres" and _has(draft, server, "host") and "jdbc:" not in repr(draft.variables):
+    if server.type == "postgres" and _has(draft, server, "host"):
         draft.variables |= {"PGSSLMODE": "verify-full", "PGSSLROOTCERT": authority(draft, server)}
         if draft.source.language in ("Node", ""):
             draft.variables.setdefault("NODE_EXTRA_CA_CERTS", authority(draft, server))

@@ -106,6 +106,7 @@ def test_a_usual_application(tmp_path):
             ["<host>:<port>", "<password>", "<database>"],
         ),
         ("postgres", {"C": "Host=it;User Id=u;Password=p"}, ["Host=<host>;User Id=<username>;Password=<password>"]),
+        ("mysql", {"DB_URL": "jdbc:mysql://it/x?useSSL=false&a=b", "DB_PASS": "p"}, ["<jdbc>&a=b", "<password>"]),
         ("postgres", {"DB_TYPE": "it", "DATABASE_URL": "${DATABASE_URL}"}, ["it", "<uri>"]),
         ("postgres", {"DB_HOST": "db.example.com", "DB_PORT": "1"}, ["db.example.com", "1"]),
         ("bitnami/rabbitmq:4", {"BROKER": "amqp://guest:guest@it:5672//"}, ["<uri>"]),
