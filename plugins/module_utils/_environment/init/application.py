@@ -75,10 +75,7 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     groups = _groups(project, found, _kinds(project, found, choices), choices, name)
     for group in groups:
-        if group.draft.folder == group.draft.source.below and (file := group.draft.source.first("Procfile")):
-            path = joined(group.draft.source.below, file)
-            group.procfile = procfile.read(project.folder.text(path), path)
-            group.serves = group.serves and ("web" in group.procfile or not group.procfile or bool(found.services))
+        _read_procfile(group, bool(found.services))
         service.prepare(group)
     users = Counter(source for group in groups for source in mounts.named(group.main))
     for group in groups:
@@ -88,6 +85,14 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     _share_keys(name, [group.draft for group in groups])
     _notes(project, found, groups, choices)
     return [group.draft for group in groups]
+
+
+def _read_procfile(group: Group, has_compose: bool) -> None:
+    draft = group.draft
+    if draft.folder == draft.source.below and draft.source.first("Procfile"):
+        path = joined(draft.folder, "Procfile")
+        group.procfile = procfile.read(draft.project.folder.text(path), path)
+        group.serves = group.serves and ("web" in group.procfile or not group.procfile or has_compose)
 
 
 def _compose_files(project: Project) -> list[str]:
