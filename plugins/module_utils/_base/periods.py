@@ -51,6 +51,8 @@ def hours_or_period(text: str, where: str) -> timedelta:
         length = timedelta(seconds=round(float(text) * 3600) if seconds is None else seconds)
         if length > timedelta(0):
             return length
+    if re.fullmatch(r"[0-9]+,[0-9]{1,2}", text):
+        raise InvalidInput(f"{where} is {text!r}: write {text.replace(',', '.')}")
     raise InvalidInput(f"{where} is {text!r}: write a number of hours above 0, or a period such as 30m, 1h30m or 1d")
 
 

@@ -26,7 +26,6 @@ FILES = "slipway-heredocs"
 """Name of the build context with the files of heredocs."""
 PIP = "pip"
 """The secret that every build has."""
-_instructions = parsing.instructions
 _FROM = re.compile(r"(\S+)(?:\s+AS\s+(\S+))?", re.IGNORECASE)
 _VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)\}")
 _EXEC = 'exec "$@"'
@@ -101,7 +100,7 @@ class Translated:
         """Return the line of a step by buildah's numbers, which count from 1; 0 if there is none."""
         stages: list[list[int]] = [[]]
         for line, text in self.instructions:
-            word = next((each.word for each in _instructions(text, "")), "")
+            word = next((each.word for each in parsing.instructions(text, "")), "")
             stages += [[]] if word == "FROM" else []
             stages[-1] += [line] if word else []
         lines = stages[stage] if stage < len(stages) else []
@@ -125,7 +124,7 @@ class Foundation:
 
     def inputs(self, arguments: Mapping[str, str]) -> dict[str, str]:
         """Return the base, the text, and the values that it can use: some, such as HTTP_PROXY, need no ARG."""
-        head = takewhile(lambda each: each.word != "FROM", _instructions(self.before, ""))
+        head = takewhile(lambda each: each.word != "FROM", parsing.instructions(self.before, ""))
         used = {f"argument {name}": ascii(value) for name, value in arguments.items() if name in self.text}
         return {"base": self.base, "text": ascii("".join(each.raw for each in head) + self.text), **used}
 
@@ -225,7 +224,7 @@ class _Translation:
 
         buildah 1.28 would keep ``ENV A=$B`` from its cache after B has changed.
         """
-        own = each if text == each.raw else next(_instructions(text, self._name))
+        own = each if text == each.raw else next(parsing.instructions(text, self._name))
         used = {at: name for at, name in parsing.references(own.command) if name in each.arguments}
         if not used:
             return text
@@ -240,7 +239,7 @@ def foundation(text: str, target: str, arguments: Mapping[str, str]) -> Foundati
 
     ``text`` is translated. Return None for all that is less plain: such a stage is built each time.
     """
-    found = list(_instructions(text, ""))
+    found = list(parsing.instructions(text, ""))
     starts = [at for at, each in enumerate(found) if each.word == "FROM"]
     bases, names = _stages([found[at].rest for at in starts])
     if not names or (target and target not in names):

@@ -35,8 +35,10 @@ def show(text: str, stream: TextIO | None = None) -> None:
     """Print to standard output or ``stream``. As a playbook does, go on without it if its reader has ended."""
     try:
         print(text, file=stream, flush=True)
-    except BrokenPipeError:
+    except OSError as error:
         os.dup2(os.open(os.devnull, os.O_WRONLY), (stream or sys.stdout).fileno())
+        if not (stream or isinstance(error, BrokenPipeError)):
+            raise CommandFailed(f"the output can't be written: {error.strerror}") from None
 
 
 def say(text: str) -> None:

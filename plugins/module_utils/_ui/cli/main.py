@@ -151,8 +151,10 @@ def _secret_words(place: EnvironmentSession, line: Line) -> tuple[str, str, str]
     usage = f"write ./slipway {line.environment} secret {action} {SECRET[action]}"
     usage += {"set": "; the value comes from a prompt, --file or standard input, never from an argument", "import": " --file FILE"}.get(action, "")
     name = rest.pop() if rest and "NAME" in SECRET[action] else ""
-    if len(rest) > 1 or "=" in "".join(line.words) or bool(name) != ("NAME" in SECRET[action]) or ("file" in line.options and action in ("list", "unset")):
+    if len(rest) > 1 or "=" in "".join(line.words) or bool(name) != ("NAME" in SECRET[action]):
         raise InvalidInput(usage)
+    if "file" in line.options and action in ("list", "unset"):
+        raise InvalidInput(f"secret {action} takes no --file; {usage}")
     if rest and action != "unset" and rest[0] not in place.note.services:  # a service that is gone may have left a value
         raise InvalidInput(f"{usage}. For the service: {did_you_mean(rest[0], place.note.services)}")
     return action, "".join(rest), name

@@ -108,6 +108,12 @@ def test_a_closed_pipe_changes_no_status(project, words, status):
     os.close(writing)
 
 
+def test_a_full_disk_is_named(project):
+    with Path("/dev/full").open("w") as full, start("--help", stdout=full, stderr=subprocess.PIPE) as process:
+        said = process.communicate()[1]
+    assert (said, process.returncode) == ("slipway: the output can't be written: No space left on device\n", 125)
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("send", "number", "status"),

@@ -347,6 +347,10 @@ def test_an_answer_that_names_another_environment_is_refused_also_without_a_poli
     assert (out, status, "not the name of this environment" in err, project.calls("delete")) == ("", 125, True, [])
 
 
+def test_an_option_of_another_action_is_named(project):
+    assert "secret unset takes no --file" in project.run("secret", "unset", "KEY", "--file", "value")[1]
+
+
 def test_an_option_that_a_later_one_replaces_is_named(project):
     assert "`2` counts, and `1` does not" in project.run("logs", "--lines", "1", "-n", "2")[1]
 
