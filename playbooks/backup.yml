@@ -33,3 +33,4 @@
         site: "{{ lookup('slipway.platform.site') }}"
         service: "{{ service | default('') }}"
         resource: "{{ resource | default('') }}"
+      when: slipway_reads or not ansible_check_mode # a check ends with what it would save
