@@ -69,10 +69,9 @@
   slipway.platform.certificate_expiry_info:
     show: true
   register: __certificates_found
-  until: __certificates_renewal.stale | length == 0
+  until: ansible_check_mode or __certificates_renewal.stale | length == 0
   retries: 45
   delay: 2
-  when: not ansible_check_mode
 
 - name: Show the certificates in use
   ansible.builtin.debug:
