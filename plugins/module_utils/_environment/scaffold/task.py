@@ -44,7 +44,7 @@ def project(params: dict[str, Any], check_mode: bool, progress: Progress, starte
     if not params["path"]:
         raise InvalidInput("name the folder of the project, such as -e path=shop")
     folder = (started.folder / params["path"]).resolve()
-    kind = params["environments"] or "all"
+    kind = params.get("environments") or "all"
     last = aws.LAST if kind == "aws" else LAST
     if os.path.lexists(folder / last):
         progress(f"{folder} already has {'prod' if kind == 'aws' else 'a project'} (its {last}), so nothing is written")

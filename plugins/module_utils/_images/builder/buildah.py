@@ -323,7 +323,7 @@ def _with_logins(own: Path | None, path: Path) -> Path | None:
     ours = {*known.entries, *known.helpers}
     more = {name: each for name, each in logins.items() if each.password and name.partition("/")[0] not in ours}
     settings = read_json(read_file(own, CREDENTIALS).strip() or b"{}", str(own)) or {}
-    settings["auths"] = {**json.loads(config_json(more))["auths"], **(settings.get("auths") or {})}
+    settings["auths"] = {**read_json(config_json(more), "the logins")["auths"], **(settings.get("auths") or {})}
     path.touch(mode=0o600)
     path.write_text(json.dumps(settings))
     return path

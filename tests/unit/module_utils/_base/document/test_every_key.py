@@ -36,7 +36,7 @@ metadata:
   annotations: {example.org/team: greeters}
   owner: mia
   slipway:
-    build: {containerfile: Containerfile, target: runtime, tests: unit, args: {LEVEL: "1"}}
+    build: {containerfile: Containerfile, target: runtime, tests: unit, args: {LEVEL: "1"}, context: .., commitArg: SHA}
     migrate: {command: [hello], args: [migrate], timeoutSeconds: 120, plan: [plan], compatible: [orders.note]}
     processes: {worker: {command: [work], replicas: 2, overlap: false, drainSeconds: 70, settleSeconds: 5, variables: {QUEUE: mail}}}
     cron: {tidy: {args: [tidy], schedule: "0 3 * * *", timeZone: Asia/Tokyo, timeoutSeconds: 50, retries: 1, suspend: true}}

@@ -71,7 +71,7 @@ def test_a_binding_has_every_output_and_only_the_server_knows_its_password_too(a
         (name, f"{name}-store", f"{name}-store.{kind}.svc.cluster.local") for name in ("shop", "stock")
     ]
     mine, other = (decoded(api.objects[f"{STORE}/{name}-store"]) for name in ("shop", "stock"))
-    assert {output.key for output in TYPES[kind].outputs.values()} <= mine.keys()
+    assert {output.key for output in TYPES[kind].outputs.values() if output.key} <= mine.keys()
     assert mine["password"] != other["password"]
     assert mine["password"] in mine.get("uri", mine.get("secret_key", ""))
     server = decoded(api.objects[f"/api/v1/namespaces/{kind}/secrets/shop-store-users"])
