@@ -37,7 +37,7 @@ class Rule:
 def find(folder: Path, containerfile: str = "") -> Path | None:
     """Return the file with the rules of a folder.
 
-    One that is named after the Containerfile comes first, as in Docker.
+    A file that is named after the Containerfile comes first, as in Docker.
     """
     names = [*(containerfile + name for name in _NAMES), *_NAMES]
     return next((folder / name for name in names if (folder / name).is_file()), None)

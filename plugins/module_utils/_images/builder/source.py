@@ -152,7 +152,7 @@ def selected(source: Source, patterns: Sequence[str]) -> list[str]:
 def digest_of(source: Source, patterns: Sequence[str]) -> str:
     """Return a digest (hex) over the files that these sources of COPY match.
 
-    One without a match may lead through a link, so then all count.
+    A source without a match may lead through a link, so all files count then.
     """
     found = [selected(source, [pattern]) for pattern in patterns]
     return content_of(source, [name for names in found for name in names]) if all(found) else source.content
