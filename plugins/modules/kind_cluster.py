@@ -254,7 +254,7 @@ volumes_dir:
 network_policy:
   description:
     - Whether the cluster enforces network policies, C(enforced) or C(not enforced); C(unknown) in check mode.
-    - The pod network of a pulled image is tried with two pods, which needs O(volumes). If that gives no verdict, the value is C(unknown).
+    - Two pods try a policy; with a pulled image, that needs O(volumes). Without a verdict, the value is C(unknown).
   type: str
   returned: success
 refused:

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find out whether a pod network that is not ours enforces network policies. kind's own lets all traffic pass if the kernel lacks a module.
+"""Find out whether a pod network enforces network policies. kind's own lets all traffic pass if a module is missing.
 
 A pod connects to the cluster's DNS server, and then another, for which a policy forbids it. A refusal proves something only if the first got through.
 """

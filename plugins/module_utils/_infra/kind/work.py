@@ -81,6 +81,7 @@ class Work:
         self._sleep = sleep
         self._restarted: dict[str, datetime] = {}
         self._agent: pod_network.Agent | None = None
+        self._agent_is_new = False
 
     def apply(self, decided: Plan) -> bool:
         """Carry out the plan. Return whether the network was kept because other containers use it."""
@@ -239,7 +240,7 @@ class Work:
         if found:
             self._progress(f"cluster {cluster.name}: updating the pod network")
             self._until_answered(lambda: pod_network.update(self._engine, cluster.node_names, release, target, cluster.pod_subnet))
-            self._agent = target
+            self._agent, self._agent_is_new = target, True
         return found
 
     def update_volumes(self) -> tuple[str, ...]:
@@ -253,24 +254,22 @@ class Work:
 
     def policies(self, started: bool) -> Policies:
         """Return whether network policies are enforced. ``started``: whether this run has created or started nodes."""
-        if self._agent is None:
-            return Policies(self._probed(started))
-        # Our agent starts no pod before its policies are applied.
-        if self._agent.policies == pod_network.ENFORCED:
-            return Policies("enforced")
-        if not self._agent.policies:
+        agent, volumes = self._agent, self._request.volumes
+        if agent is None:
+            return Policies(self._probed(volumes.image, started) if volumes else policy_probe.UNKNOWN)
+        if agent.policies == pod_network.ENFORCED:
+            return Policies(self._probed(agent.image, started or self._agent_is_new))
+        if not agent.policies:
             return Policies("not enforced")
         return Policies("not enforced", self._until_answered(lambda: pod_network.refused(self._engine, self._request.cluster.node_names)))
 
-    def _probed(self, started: bool) -> str:
-        """Try the policies of a foreign pod network. A success is recorded, and holds until the nodes start again."""
+    def _probed(self, image: str, changed: bool) -> str:
+        """Try a policy with pods of ``image``. A success holds until the nodes or the agent have ``changed``."""
         cluster, made = self._request.cluster, record.read(self._request) or {}
-        if not started and made.get(policy_probe.RECORDED) == policy_probe.ENFORCED:
+        if not changed and made.get(policy_probe.RECORDED) == policy_probe.ENFORCED:
             return policy_probe.ENFORCED
-        if self._request.volumes is None:  # its image has the probe
-            return policy_probe.UNKNOWN
         self._progress(Passing(f"cluster {cluster.name}: checking that network policies refuse a connection"))
-        verdict = policy_probe.run(self._engine, cluster.node_names[0], self._request.volumes.image)
+        verdict = policy_probe.run(self._engine, cluster.node_names[0], image)
         record.write(cluster.state, {**made, policy_probe.RECORDED: verdict})
         return verdict
 

@@ -201,8 +201,22 @@ def test_policies_are_enforced_as_decided(standing: Standing, now: str, decision
     standing.request = replace(standing.request, pod_network=release, network_policy=decision)
     (standing.folder / "busy").touch()  # the API stops answering once
     result = standing.converge()
-    assert (standing.folder / "applied.json").exists() == changes
+    assert any("network policies are" in action for action in result.actions) == changes
     assert result.network_policy == enforced
+
+
+@pytest.mark.parametrize(("closed", "verdict"), [("0", "enforced"), ("1", "not enforced"), ("128", "unknown")])
+def test_our_own_agent_is_probed_too_and_again_after_an_update(standing, closed, verdict):
+    folder, image = standing.folder, "slipway.platform/pod-network:2"
+    release = pod_network.Release(image, None, CHECKOUT / "roles/kind/files/node/manifests/default-cni.yaml")
+    standing.request = replace(standing.request, pod_network=release)
+    (folder / "agent").write_text(f"{image} enforced\n")
+    assert standing.converge().network_policy == "enforced"
+    assert json.loads((folder / "applied.json").read_text())["items"][1]["spec"]["containers"][0]["image"] == image
+    (folder / "closed").write_text(closed)
+    assert standing.converge().network_policy == "enforced", "the verdict holds while nothing changes"
+    (folder / "agent").write_text("slipway.platform/pod-network:1 enforced\n")
+    assert standing.converge().network_policy == verdict
 
 
 def test_the_volume_provisioner_of_an_earlier_release_is_replaced(standing: Standing) -> None:
