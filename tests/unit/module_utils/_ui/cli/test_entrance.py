@@ -22,6 +22,8 @@ ANSIBLE = """
 import os, signal, sys, time
 if "--version" in sys.argv:
     sys.exit(print(f"  python version = 3.11.7 (main, Jan  1 2027) [GCC 12.2.0] ({sys.executable})"))
+if "slipway.platform.access" in sys.argv:  # after Ctrl-C, the script asks where the cluster is
+    sys.exit("no cluster")
 try:
     print(os.getpid(), flush=True)
     time.sleep(60)
