@@ -17,10 +17,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import Share, compose
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import manifests as jobs
 from support.eks_policies import calls, under_flagger
 from support.environments import Environment
 from support.roles import variable
-from support.score import REDIS, images, render, write
+from support.score import POSTGRES, REDIS, images, render, write
 
 NAMES = ("shop", "till", "stock")
 PORTS = {"admin": {"port": 9000}, "direct": {"port": 8080}, "stats": {"port": 8125, "protocol": "UDP"}}
@@ -62,7 +64,7 @@ def test_services_reach_each_other(tmp_path, seed):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", SERVERS)
-def test_a_service_reaches_its_server_and_so_does_its_copy_in_a_drill(tmp_path, kind):
+def test_a_service_its_copy_in_a_drill_and_the_backup_reach_its_server(tmp_path, kind):
     built = {"images": {name: {"reference": name} for name in SERVERS[kind]}}
     environment = Environment("local", __slipway_score={"resources": {kind: []}})
     said = json.loads(json.dumps(environment.task(kind, "resource_server", **{f"__{kind}_image": built})))
@@ -75,6 +77,20 @@ def test_a_service_reaches_its_server_and_so_does_its_copy_in_a_drill(tmp_path, 
     own = render([item], images=images("shop"), bindings=[REDIS | result], secrets=[]).definitions
     closed = sandbox.policy() | {"metadata": {"name": "closed", "namespace": servers.namespace}}
     assert calls([*objects, *own, closed]) == {(name, instance.name, servers.port): True for name in ("shop", "closed")}
+    for server in claims.users([each for each in objects if each["kind"] == "StatefulSet"], instance.name):
+        source = jobs.Source({"method": kind}, {}, server=(server.labels, servers.port))
+        saving = jobs.needed(jobs.Work("backup", servers.namespace, "shop-data", source, {"step": "save"}, "image"))
+        assert calls([*objects, *saving]) == {("backup", instance.name, servers.port): True}
+
+
+@pytest.mark.slow
+def test_a_service_reaches_postgres(tmp_path):
+    built = {"images": {name: {"reference": name} for name in ("postgres", "postgres-exporter")}}
+    objects = variable("postgres", "__postgres_objects", __postgres_version={"major": 17}, __postgres_image=built)
+    result = {"pod_labels": variable("postgres", "__postgres_labels")}
+    item = service(tmp_path, "hello", resources={"db": {"type": "postgres"}})
+    own = render([item], images=images("hello"), bindings=[POSTGRES | result], secrets=[]).definitions
+    assert calls([*objects, *own]) == {("hello", "postgres", 5432): True}
 
 
 def test_a_peer_with_more_labels_than_the_service_is_found(tmp_path):
