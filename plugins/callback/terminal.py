@@ -59,7 +59,7 @@ from ansible.playbook.task import Task
 from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
-from ansible_collections.slipway.platform.plugins.module_utils._base.hints import with_verbs
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import as_typed, with_verbs
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import AS_VERB, DOCUMENT, SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import changes, document, ending, fit, lines
@@ -121,7 +121,7 @@ class _Watched:
         """Print lines, within the terminal's width."""
         with self.lock, _discarding_closed_output():
             self._flush()
-            for line in fit.lines(list(said), self._columns() if self.fits else 0):
+            for line in fit.lines(list(map(as_typed, said)), self._columns() if self.fits else 0):
                 self.screen.show(partial(self._print, line, **options))
             sys.stdout.flush()
 
@@ -155,6 +155,7 @@ class _Watched:
 
     def _show(self, msg: str, args: Any, options: dict[str, Any]) -> None:
         is_core = not (args or options or "\n" in msg) and msg.startswith("    ")
+        msg = as_typed(msg) if is_core or msg.startswith("[WARNING]") else msg
         msg = msg[4:] if is_core and self.flat else msg
         fits = self.fits and self._columns()
         with self.lock, _discarding_closed_output():

@@ -20,13 +20,13 @@ from support.tree import CHECKOUT
 pytestmark = pytest.mark.slow
 
 
-def typed(root, line, interrupt=None):
+def typed(root, line, interrupt=None, script="./slipway"):
     """Return the status, the lines that stay, and those of progress. ``interrupt``: press Ctrl-C at this text."""
     ours, theirs = pty.openpty()
     fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("4H", 24, 80, 0, 0))
     environ = {"PATH": f"{sys.prefix}/bin:{os.defpath}", "HOME": os.environ["HOME"], "LANG": "C.UTF-8", "TERM": "xterm"}
     environ |= {"ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "collections"), "ANSIBLE_NOCOLOR": "1"}
-    argv, shown = ["setsid", "--ctty", "timeout", "--foreground", "200", "./slipway", *line.split()], b""
+    argv, shown = ["setsid", "--ctty", "timeout", "--foreground", "200", script, *line.split()], b""
     with subprocess.Popen(argv, cwd=root, env=environ, stdin=theirs, stdout=theirs, stderr=theirs) as started:
         os.close(theirs)
         with suppress(OSError):  # the run has closed the terminal
@@ -78,5 +78,5 @@ def test_a_release_is_interrupted_and_taken_back(tmp_path):
         assert "".join(typed(root, f"{name} status")[1]).count("the cluster wants") == 1
 
         prod.kube.on_write = stand_in.ready
-        status, said, _ = typed(root, f"{name} rollback")
-        assert (status, "shop v1.0.0-rc.1" in "".join(said), said[-1]) == (0, True, f"Next: ./slipway {name} status")
+        status, said, _ = typed(root / "inventories", f"{name} rollback", script="../slipway")
+        assert (status, "shop v1.0.0-rc.1" in "".join(said), said[-1]) == (0, True, f"Next: ../slipway {name} status")

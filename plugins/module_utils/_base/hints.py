@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 from collections.abc import Mapping, Sequence
@@ -13,6 +14,8 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, flags, spelled
 
+SCRIPT = "_SLIPWAY_SCRIPT"
+"""This environment variable has the path by which a person in another folder called ./slipway."""
 _INSTALLED = ("ansible_collections", "slipway", "platform")
 # A playbook that a message tells to run, unless the next words speak of another environment or of options that can't be read here.
 _NAMED = re.compile(
@@ -42,6 +45,12 @@ def with_verbs(message: str, door: str) -> str:
         return f"{found['lead'] or ''}{door} {shlex.join(words)}" if words else found[0]
 
     return _NAMED.sub(verb, message) if door and ".yml" in message else message
+
+
+def as_typed(message: str) -> str:
+    """Name ./slipway as the person called it. Use it only for the terminal: reports and state keep the usual name."""
+    typed = os.environ.get(SCRIPT)
+    return re.sub(r"(?<![\w./])\./slipway(?= )", lambda _: shlex.quote(typed), message) if typed else message
 
 
 def _text(value: object) -> str:

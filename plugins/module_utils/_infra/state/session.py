@@ -44,11 +44,6 @@ def show(text: str, stream: TextIO | None = None) -> bool:
     return True
 
 
-def say(text: str) -> None:
-    """Write to standard error, because standard output belongs to logs, dumps and programs."""
-    show(f"slipway: {printable(text, lines=True)}", sys.stderr)
-
-
 def own_kubeconfig() -> Path | None:
     """Return the kubeconfig that a person uses instead of the inventory's, such as that of the single sign-on."""
     if not (own := os.environ.get(OWN_KUBECONFIG)):
@@ -75,7 +70,7 @@ def named_services(project: Path, known: Mapping[str, Path], environment: str, a
 
 @dataclass
 class EnvironmentSession:
-    """``confirm``: the answer from the command line. ``progress``: a task gives its own, since it must not write to standard error.
+    """``confirm``: the answer from the command line.
 
     ``limited``: why the caller may not read the state, once its published copy has been fetched instead.
     """
@@ -84,7 +79,7 @@ class EnvironmentSession:
     ansible: str
     inventory: Path
     confirm: str | None
-    progress: Progress = say
+    progress: Progress = lambda _line: None
     limited: str = ""
 
     def playbook(self, name: str, variables: Mapping[str, str]) -> list[str]:

@@ -31,6 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
     SlipwayError,
     wrong_at,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import SCRIPT
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import MONITORING, SECRET, VERBS
@@ -40,10 +41,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sess
     EnvironmentSession,
     inventories,
     named_services,
-    say,
     show,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import completion, logs, plays, programs, words
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import say, tell
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import document
 
@@ -63,6 +64,8 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
             signal.signal(each, lambda number, _frame: sys.exit(128 + number))
     if own := os.environ.get(OWN_KUBECONFIG):  # playbooks run in the project's folder
         os.environ[OWN_KUBECONFIG] = plays.absolute(own)
+    if not Path(sys.argv[0]).is_absolute() and Path(sys.argv[0]).resolve().parent == project != Path.cwd():
+        os.environ[SCRIPT] = sys.argv[0]
     try:
         known = inventories(project)
         services = partial(named_services, project, known, ansible=ansible)
@@ -80,7 +83,7 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
 
             show(init.run(project, known, line))
             return 0
-        place = EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm"))
+        place = EnvironmentSession(project, ansible, known[line.environment], line.options.get("confirm"), say)
         place.check_confirm()
         return _VERBS.get(line.verb, _plain)(place, line)
     except SlipwayError as error:
@@ -102,8 +105,8 @@ def _play(place: EnvironmentSession, playbook: str, variables: Mapping[str, str]
             from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import interrupted
 
             for text in interrupted.lines(place, playbook):
-                show(printable(text, lines=True), sys.stderr)
-        show(printable(f"To go on: {shlex.join(['./slipway', *sys.argv[1:]])}"), sys.stderr)
+                tell([text], sys.stderr)
+        tell([f"To go on: {shlex.join(['./slipway', *sys.argv[1:]])}"], sys.stderr)
     return status
 
 

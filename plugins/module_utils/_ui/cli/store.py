@@ -16,8 +16,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, say
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.logs import Line, LogFilter, Source, sortable
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import say
 
 
 def read(

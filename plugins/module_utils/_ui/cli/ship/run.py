@@ -6,8 +6,6 @@ from __future__ import annotations
 
 import os
 import shlex
-import shutil
-import sys
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
@@ -32,12 +30,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import NAME, Route, Task
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.steps import STEPS
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, show
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import interrupted, programs
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import tell
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import countdown
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.stops import Stop, is_followed, way_to
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
-from ansible_collections.slipway.platform.plugins.module_utils._ui.report import fit
 
 PERSON, TIME = 2, os.EX_TEMPFAIL
 PATIENCE = timedelta(minutes=10)
@@ -84,8 +82,7 @@ def _lacks_signature(verdict: Verdict) -> bool:
 
 
 def _say(*lines: str) -> None:
-    width = shutil.get_terminal_size().columns if sys.stdout.isatty() else 0
-    show("\n".join(fit.lines([printable(each) for each in lines], width)))
+    tell(map(printable, lines))
 
 
 @dataclass

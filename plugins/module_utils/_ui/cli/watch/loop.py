@@ -20,8 +20,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, say
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import logs, one_off, programs
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import say
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch import rules, sync
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch.files import Files, State, differing
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch.rules import Need, Project

@@ -393,3 +393,18 @@ def test_open_knows_the_monitoring_pages_and_shows_their_password_on_request(pro
     assert project.run("open", "shop", "--password")[::2] == ("", 2)
     result.write_text(json.dumps({"observability_result": {"url": "", "cloudwatch": {"region": "r"}}}))
     assert "CloudWatch" in project.run("open", "monitoring")[1]
+
+
+@pytest.mark.parametrize(("folder", "typed"), [(".", "./slipway"), ("inventories", "../slipway"), ("..", "shop/slipway")])
+def test_a_refusal_fits_the_terminal_and_its_command_runs_in_the_persons_folder(tmp_path, folder, typed):
+    project = Project(tmp_path / "shop")
+    environ = {"PATH": f"{project.folder}/bin", "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "collections")}
+    ours, theirs = os.openpty()
+    argv = [sys.executable, typed, "prod", "restore", "shop"]
+    done = subprocess.run(argv, cwd=project.folder / folder, env=environ | {"COLUMNS": "50"}, stderr=theirs, check=False)
+    said = os.read(ours, 4096).decode().splitlines()
+    os.close(ours)
+    os.close(theirs)
+    assert done.returncode == 2
+    assert max(map(len, said)) <= 50
+    assert [line for line in said if f" {typed} prod points" in line]
