@@ -252,11 +252,21 @@ def chosen(revisions: Sequence[Revision], wanted: str) -> Revision:
         before = [r for r in good if now and r.number < now.origin and r.digest != now.digest]
         if not before:
             raise InvalidInput(f"there is no release before the current one ({now.number if now else 'none'}); revisions to go back to: {known}")
-        return before[-1]
+        return _whole(before[-1], now)
     match = next((r for r in good if str(r.number) == wanted), None)
     if match is None:
         raise InvalidInput(_refusal(wanted, known))
-    return match
+    return _whole(match, now)
+
+
+def _whole(revision: Revision, now: Revision | None) -> Revision:
+    """Refuse a revision that has a running object only in a form that does not count: going back would prune it."""
+    runs, has = ({(m["kind"], m["metadata"]["name"]) for m in one.manifests} for one in (now or revision, revision))
+    unheeded = {(each.partition(" ")[0], each.rpartition("/")[2]): each for each in revision.unheeded}
+    if lost := ", ".join(sorted(unheeded[each] for each in (runs - has) & unheeded.keys())[:3]):
+        cause = f"revision {revision.number} is not sealed, and has another namespace or API group for {lost}"
+        raise InvalidInput(f"{cause}, so going back would delete what runs: choose another revision, or release again")
+    return revision
 
 
 def _refusal(wanted: str, known: str) -> str:

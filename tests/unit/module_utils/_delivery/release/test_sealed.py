@@ -109,6 +109,18 @@ def test_a_forged_revision_changes_only_what_a_developer_could(api, client, seed
     assert "no say in" in said
 
 
+@pytest.mark.parametrize("revision", ["1", "previous"])
+@pytest.mark.parametrize("place", [{"namespace": "stage"}, {"api_version": "example.com/v1"}])
+def test_no_rollback_prunes_an_object_that_its_revision_has_in_another_place(api, client, place, revision):
+    go(client, manifests("one"))
+    go(client, manifests("two"))
+    revisions.store(api, "x", 1, [*manifests("one")[:2], made("ConfigMap", "flags", **place)])
+    writes = len(api.writes())
+    with pytest.raises(InvalidInput, match=r"1 is not sealed, .* ConfigMap \w+/flags, so going back would delete"):
+        go(client, revision=revision)
+    assert (value(api), api.writes()[writes:]) == ("two", [])
+
+
 def test_all_readers_get_generated_forgeries_confined(api, client):
     go(client, manifests("one"))
     for number in range(2, 42):
