@@ -94,6 +94,11 @@ def _is_host(text: str) -> bool:
     return not object_name(text) and all(len(part) <= 63 for part in text.split("."))
 
 
+def route_host(text: str) -> Fault | None:
+    """A route's host name may begin with a wildcard."""
+    return host(text.removeprefix("*."))
+
+
 def route_path(text: str) -> Fault | None:
     """Check the path with which the requests of a route begin."""
     hint = "a route takes all paths that begin with this text, for example /items"

@@ -43,7 +43,7 @@ def warnings(context: Context) -> list[str]:
 def _routes(context: Context) -> Iterator[_FaultAt]:
     for route in context.routes:
         written = context.workload.resources[route.resource].params
-        for key, fault in (("host", values.host(route.host.removeprefix("*."))), ("path", values.route_path(route.path))):
+        for key, fault in (("host", values.route_host(route.host)), ("path", values.route_path(route.path))):
             if fault:
                 hint = "use the output `host` instead of `url`" if ".url}" in written[key] else fault.hint
                 yield ("resources", route.resource, "params", key), Fault(f"with its placeholders filled in, {fault.message}", hint)

@@ -111,7 +111,7 @@ def _meetings(every: Sequence[_Served]) -> Iterator[tuple[_Served, _Served]]:
     for host, here in by_host.items():
         above = [served for served in wildcards if _covers(served.host, host)]
         paths = {served.path for served in here}
-        pairs = [(guest, owner) for guest in here for owner in here if owner.at_home or not guest.at_home]
+        pairs = [(guest, owner) for guest in here for owner in here]
         pairs += [(guest, owner) for guest in above for owner in here if _reaches(guest, host, paths)]
         # A wildcard claims no name that the platform or the inventory gives to another service.
         pairs += [(guest, owner) for guest in here for owner in above if not guest.at_home]

@@ -154,7 +154,7 @@ def _routes(document: Document) -> Iterator[Problem]:
             yield document.at_value((*path, "port"), f"`{params['port']}` is not a port of this service", hint)
         elif isinstance(params.get("port"), int | str) and ports[known[str(params["port"])]].get("protocol") == "UDP":
             yield document.at_value((*path, "port"), "is a UDP port, but a route needs HTTP")
-        for key, rule in (("host", values.host), ("path", values.route_path)):
+        for key, rule in (("host", values.route_host), ("path", values.route_path)):
             # acceptance.py checks a text with placeholders, and the schema its beginning.
             text = params.get(key)
             if isinstance(text, str) and text.startswith("/" if key == "path" else "") and text and "${" not in text and (fault := rule(text)):

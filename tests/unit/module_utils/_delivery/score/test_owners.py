@@ -28,14 +28,13 @@ RESERVED = {
 
 
 def service(folder, name, resources, **slipway):
-    metadata = {"name": name, "company": "example", **({"slipway": slipway} if slipway else {})}
+    metadata = {"name": name, **({"slipway": slipway} if slipway else {})}
     data = {"apiVersion": "score.dev/v1b1", "metadata": metadata, "containers": {"web": {"image": "."}}}
     data |= {"service": {"ports": {"http": {"port": 80}}}, "resources": resources}
     return score.write(folder / name, json.dumps(data))
 
 
 def route(host=OWN, path="/", **dns):
-    host = host.replace("example", "${metadata.company}") if "*" in host else host  # a wildcard needs a placeholder
     web = {"type": "route", "params": {"host": host, "port": "http", "path": path}}
     return {"web": web} | ({"dns": {"type": "dns", **dns}} if OWN in host else {})
 
@@ -79,6 +78,16 @@ def test_each_request_that_goes_to_a_neighbour_is_told(tmp_path, own, guarded):
 def test_a_wildcard_with_a_longer_path_passes_a_login(tmp_path):
     shop = service(tmp_path, "shop", route(), login=[]) | {"host": "shop.example.com"}
     assert outcome(shop, service(tmp_path, "news", route("*.example.com", "/account")))[0] == "refused"
+
+
+@pytest.mark.parametrize(("owner", "guest"), list(itertools.product([OWN, "www.example.org"], repeat=2)))
+def test_a_login_holds_however_both_services_got_their_host(tmp_path, owner, guest):
+    def named(name, host, path, **slipway):
+        made = service(tmp_path, name, route(host, path), **slipway)
+        return made | ({"host": "www.example.org"} if host == OWN else {})
+
+    found, text = outcome(named("shop", owner, "/", login=[]), named("news", guest, "/reports"))
+    assert (found, "/reports would pass the login of shop" in text) == ("refused", True)
 
 
 def test_a_wildcard_claims_only_names_that_no_service_was_given(tmp_path):
