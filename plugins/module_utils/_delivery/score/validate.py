@@ -199,7 +199,7 @@ def _dependencies(document: Document, workload: Workload, by_name: Mapping[str, 
         names = [port.name for port in target.ports] if target else []
         if target is None or target is workload:
             hint = did_you_mean(name, set(by_name) - {workload.name}) or "add it to slipway_services"
-            hint = f"a service and its processes reach http://{name} without a resource, so remove this one" if target else hint
+            hint = f"remove this resource: use localhost, or http://{name} in its workers and jobs" if target else hint
             yield document.at_key(base, f"there is no other service `{name}` in this environment", hint)
         elif not target.ports:
             yield document.at_key(base, f"the service `{name}` has no ports", "declare them under `service.ports` there")
