@@ -9,7 +9,6 @@ subject, and an index under the tag ``sha256-<hex>.more`` lists them. Taking one
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
-from contextlib import suppress
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
@@ -21,6 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.regi
 
 ROUTINE, RECORDS = 30, 45
 """Referrers up to which each kind becomes one. A promotion adds those of its source, and the sum stays below 100."""
+_SPARE = 50
+"""Further referrers of each kind where the index can't change. The rest is kept for rejections."""
 _TIDY_EVERY = 10
 
 
@@ -50,8 +51,13 @@ def attach(
         referring, _ = referrers.packed(artifact, subject)
         if referring.digest in {each.digest for each in listed}:
             return referring
-        with suppress(Conflict):  # some registries let no tag move
+        try:
             return _list(registry, repository, subject.digest, artifact, place)
+        except Conflict as error:  # some registries let no tag move
+            if len(listed) >= place.room + _SPARE:
+                cause = f"{repository}@{subject.digest} has {len(listed)} attachments, and their index can't change"
+                step = "let the tags sha256-* move; on ECR, keep them in registry_mutable_tags"
+                raise Conflict(f"{cause} ({error.message}): {step}", **error.facts) from None
     try:
         return referrers.attach(registry, repository, subject, artifact)
     except Conflict as error:

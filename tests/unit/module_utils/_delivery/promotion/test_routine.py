@@ -9,6 +9,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import overflow, referrers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
@@ -115,3 +116,14 @@ def test_statements_become_referrers_where_no_tag_may_move():
         for day in range(3):
             one.say("stage", "verified", START + timedelta(days=day), environment="stage", passed=True)
         assert len(one.facts("stage", "verified")) == 3
+
+
+def test_a_rejection_has_room_where_no_tag_may_move():
+    with shop(immutable=True) as one:
+        one.fill(79)
+        for day in range(2):  # the first creates the index
+            one.say("stage", "verified", START + timedelta(days=day), environment="stage", passed=True)
+        with pytest.raises(Conflict, match=r"has 80 attachments.*registry_mutable_tags"):
+            one.say("stage", "verified", START + timedelta(days=2), environment="stage", passed=True)
+        assert one.say("stage", "verified", environment="stage", passed=False)
+        assert one.say("stage", "rejected", reason="loses orders")
