@@ -84,7 +84,7 @@ def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: 
     pin = pins.commit(collection, params.get("commit", ""))
     origin = replace(trust.found_in(folder), **given)
     planned = upgrade.plan(folder, files(collection, "hello"), origin, pin, bool(given))
-    steps = list(upgrade.steps(folder, planned))
+    steps = list(upgrade.steps(folder, planned, pin))
     if not check_mode:
         upgrade.refuse_loss(folder, planned)
         write(folder, planned.written)

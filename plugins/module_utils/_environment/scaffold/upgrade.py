@@ -10,14 +10,16 @@ from __future__ import annotations
 
 import hashlib
 import os
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, pins
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION, LAST, ON_AWS, File
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION, GUESTS, LAST, ON_AWS, File
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
 
 LOCK = "slipway.lock"
@@ -32,6 +34,7 @@ _USED = {
     _IAM: "scripts/deliver",
     _VAULT: "scripts/deliver",
 }
+_MAIN = re.compile(r'(refs/heads/|ref_type:branch:ref:)main"|branches: \[main\]')
 _OBSOLETE = (f"{_IAM}nonprod/trust-github.json", f"{_IAM}nonprod/trust-gitlab.json")
 _STEPS = {
     pins.PACKAGES: f"pip install --requirement {pins.PACKAGES}",
@@ -69,6 +72,8 @@ def plan(folder: Path, template: Sequence[File], origin: jobs.Origin, pin: str, 
     known = {line.split(" ")[0] for line in old_lock}
     policies = list(jobs.policies(origin))
     current -= {each.path for each in policies if renamed}
+    # A file that still trusts main would let in whoever creates that branch.
+    current -= {path for path in known if origin.branch != "main" and _MAIN.search(_text(folder / path))}
     wanted = [
         replace(each, text=each.text.replace("branches: [main]", f"branches: [{origin.branch}]"))
         for each in (*template, *policies)
@@ -82,8 +87,10 @@ def plan(folder: Path, template: Sequence[File], origin: jobs.Origin, pin: str, 
 
 
 def refuse_loss(folder: Path, planned: Plan) -> None:
-    """Raise ``Conflict`` unless git can bring back each text that would be replaced. The pins lose nothing."""
-    merged = (LOCK, pins.COLLECTIONS, pins.PACKAGES)
+    """Raise ``Conflict`` unless git can bring back each text that would be replaced. Pins lose only comments."""
+    after = {each.path: each.text for each in planned.written if each.path in (pins.COLLECTIONS, pins.PACKAGES)}
+    comments = {path: re.findall(r"(?<!\S)#.*", planned.before[path]) for path in after}
+    merged = (LOCK, *(path for path, text in after.items() if all(each in text for each in comments[path])))
     replaced = [path for path, text in planned.before.items() if text and path not in merged]
     top = source.repository(folder) if replaced else None
     changed = {top / each for each in source.uncommitted(folder)} if top else set()
@@ -92,10 +99,15 @@ def refuse_loss(folder: Path, planned: Plan) -> None:
         raise Conflict(f"nothing is written, since git could not bring back {unsafe}: commit these files first")
 
 
-def steps(folder: Path, planned: Plan) -> Iterator[str]:
+def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     """Yield the steps that are left to people."""
     if planned.before:
         yield "git diff: put back your own changes to these files"
+    if pins.COLLECTIONS in planned.before and not pin:
+        yield f"write the installed Slipway's commit into {pins.COLLECTIONS}, or the next steps replace it"
+    others = _unknown_to_pipelines(folder)
+    if others and any(path.startswith((_IAM, "scripts/")) for path in planned.before):
+        yield f"the new files know only {', '.join(ON_AWS)}: adapt pipelines, scripts and trust policies for {others}"
     yield from (step for begin, step in _STEPS.items() if any(path.startswith(begin) for path in planned.before))
     for name in ON_AWS if (folder / "scripts/deliver").exists() else ():
         settings = "".join(map(_text, sorted(folder.glob(f"inventories/{name}/group_vars/*.yml"))))
@@ -106,6 +118,11 @@ def steps(folder: Path, planned: Plan) -> Iterator[str]:
     if planned.before:
         yield f"read what else you must do: {DOCUMENTATION}/start/upgrade.md"
         yield "run ./slipway ENVIRONMENT deploy --check"
+
+
+def _unknown_to_pipelines(folder: Path) -> str:
+    names = {path.parent.name for path in (*folder.glob("inventories/*/hosts*"), *folder.glob(f"{_IAM}*/trust-*"))}
+    return printable(", ".join(sorted(names - {*ON_AWS, *GUESTS, "local", "nonprod"})))
 
 
 def _pinned(folder: Path, template: Sequence[File], pin: str) -> Iterator[File]:

@@ -163,6 +163,36 @@ def test_no_text_is_replaced_that_git_lacks(earlier, in_git):
     assert content(earlier) == before
 
 
+def test_environments_with_other_names_are_named(earlier):
+    assert not [step for step in run(earlier, check=True, upgrade=True, commit=PIN).steps if "know only" in step]
+    (earlier / "inventories/prod").rename(earlier / "inventories/production")
+    (earlier / "inventories/iam/qa").mkdir()
+    (earlier / "inventories/iam/qa/trust-github.json").write_text("{}")
+    [said] = [step for step in run(earlier, check=True, upgrade=True, commit=PIN).steps if "know only" in step]
+    assert said.endswith(" for production, qa")
+
+
+def test_no_file_keeps_main_once_a_trust_policy_names_another_branch(shop):
+    policy = shop / "inventories/iam/prod/trust-github.json"
+    policy.write_text(policy.read_text().replace("heads/main", "heads/trunk"))
+    commit(shop)
+    assert {".github/workflows/deliver.yml", "inventories/vault/prod-github.json"} < {*run(shop, upgrade=True).files}
+    trusting = {path: text for path, text in content(shop).items() if path.endswith(("-github.json", "-gitlab.json"))}
+    assert ['trunk"' in text and "main" not in text for text in trusting.values()] == [True] * 12
+    assert not run(shop, upgrade=True).changed
+
+
+@pytest.mark.parametrize(
+    ("path", "line"),
+    [("requirements.yml", "  - a.b  # for Ada\n"), ("requirements.txt", "PyYAML==5  # for Ada\n")],
+)
+def test_no_comment_is_lost_that_git_lacks(shop, path, line):
+    commit(shop)
+    (shop / path).write_text((shop / path).read_text() + line)
+    with pytest.raises(Conflict, match=f"could not bring back {path}:"):
+        run(shop, upgrade=True, commit="v1.2.3")
+
+
 def test_a_checkout_of_slipway_is_not_upgraded():
     with pytest.raises(InvalidInput, match="git pull"):
         run(CHECKOUT, check=True, upgrade=True)
