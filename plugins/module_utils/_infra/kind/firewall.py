@@ -33,8 +33,9 @@ _BRIDGES = [f"podman{number}" for number in range(100)]
 _PACKET = {"protocol": ("udp", "17", "all", "ipv4"), "state": ("new",), "type": ("local", "host", "unicast")}
 _IPTABLES = {"-i": "interface", "-s": "address", "-d": "address", "-p": "protocol", "--dport": "port"}
 _IPTABLES |= {"--dports": "port", "--ctstate": "state", "--state": "state", "--dst-type": "type"}
+_IPTABLES |= {"--sport": "source port", "--sports": "source port"}
 _NFT = {"iif": "interface", "iifname": "interface", "saddr": "address", "daddr": "address", "dport": "port"}
-_NFT |= {"l4proto": "protocol", "nfproto": "protocol", "state": "state", "pkttype": "type"}
+_NFT |= {"l4proto": "protocol", "nfproto": "protocol", "state": "state", "pkttype": "type", "sport": "source port"}
 _TARGETS = {"ACCEPT": _ACCEPT, "DROP": _DROP, "REJECT": _DROP, "RETURN": _RETURN}
 _WITHOUT_VERDICT = ("LOG", "NFLOG", "MARK", "CONNMARK", "counter", "log", "mangle")
 
@@ -117,6 +118,8 @@ def _has(subject: str, value: str) -> Holds:
     ends = value.split(":")
     if subject == "port":
         return int(ends[0]) <= 53 <= int(ends[-1])
+    if subject == "source port":  # resolvers choose an unprivileged one
+        return None if int(ends[-1]) >= 1024 else False
     return None if len(ends) > 1 else value.lower() in _PACKET[subject]
 
 

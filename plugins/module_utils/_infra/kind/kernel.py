@@ -96,14 +96,16 @@ def _cgroups(root: Path, release: str) -> Iterator[Finding]:
         step = "start this container with --privileged, or run: mount -o remount,rw /sys/fs/cgroup"
         yield Finding(f"/sys/fs/cgroup is read-only, so no cgroup can be delegated to the nodes: {step}")
     elif (unified or present) and (missing := [name for name in _CONTROLLERS if name not in present]):
-        step = _delegation(mount, release, missing)
+        step = _delegation(root, release, missing)
         yield Finding(f"the nodes need the cgroup controllers {', '.join(missing)}, which are not delegated: {step}")
 
 
-def _delegation(mount: Path, release: str, missing: Sequence[str]) -> str:
+def _delegation(root: Path, release: str, missing: Sequence[str]) -> str:
     if "microsoft" in release.lower():
         return f"write kernelCommandLine = cgroup_no_v1=all below [wsl2] in .wslconfig; then, {_WSL}"
-    if (mount / "cgroup.type").exists():  # the machine's own root has no such file
+    if (root / "sys/fs/cgroup/cgroup.type").exists():  # the machine's own root has no such file
         return "start this container as root of its host, with: systemd-run --scope -p Delegate=yes <its command>"
     options = " ".join(f"cgroup_enable={name}" for name in missing)
+    if (root / "boot/firmware/cmdline.txt").exists():  # a Raspberry Pi has no GRUB
+        return f"add {options} to the line in /boot/firmware/cmdline.txt; then: reboot"
     return f"in /etc/default/grub, remove the option cgroup_disable, or add {options}; then: update-grub; reboot"

@@ -51,6 +51,7 @@ def test_a_machine_that_may_work_has_no_finding(tmp_path, files):
         (DEBIAN, {BOOT: MODULE, "lib/modules/6.1.0-31-amd64/modules.dep": "x"}, False, ["veth", "reboot"]),
         (DEBIAN, {f"{CGROUPS}/cgroup.controllers": "cpu pids"}, True, ["cgroup_enable=memory"]),
         (DEBIAN, {f"{CGROUPS}/cgroup.controllers": "", f"{CGROUPS}/cgroup.type": ""}, True, ["Delegate=yes"]),
+        (DEBIAN, {f"{CGROUPS}/cgroup.controllers": "cpu pids", "boot/firmware/cmdline.txt": ""}, True, ["cmdline.txt"]),
         (WSL, {f"{CGROUPS}/memory/cgroup.procs": ""}, True, ["cpu, pids", "cgroup_no_v1=all"]),
     ],
 )
@@ -105,6 +106,7 @@ OTHERS = [
     ("-p icmp -m icmp --icmp-type 8 -j ACCEPT", [match("meta", "ipv6-icmp", key="l4proto"), ACCEPT]),
     ("-p tcp -m tcp --dport 53 -j ACCEPT", [port("tcp", 53), {"counter": {}}, ACCEPT]),
     ("-p udp -m multiport --dports 67,5353:5355 -j ACCEPT", [port("udp", {"set": [67, {"range": [80, 90]}]}), ACCEPT]),
+    ("-p udp -m udp --sport 53 -j ACCEPT", [match("payload", 123, protocol="udp", field="sport"), ACCEPT]),
     ('-s 192.168.0.0/16 -m comment --comment "no -j DROP" -j ACCEPT', [source("192.168.0.0", 16), ACCEPT]),
     ('-m limit --limit 3/min -j LOG --log-prefix "[UFW BLOCK] "', [{"limit": {"rate": 3}}, {"log": None}]),
     ("-m addrtype --dst-type BROADCAST -j ACCEPT", [match("meta", "broadcast", key="pkttype"), ACCEPT]),
@@ -116,6 +118,7 @@ ADMITTING = [
     ("! -i eth0 -j ACCEPT", [match("meta", "eth0", "!=", key="iifname"), ACCEPT]),
     ("-s 10.89.0.0/16 -d 10.89.0.0/16 -p udp -m udp --dport 53 -j ACCEPT", [source("10.0.0.0", 8), ACCEPT]),
     ("-p udp -m udp --dport 1:1024 -j ACCEPT", [port("th", {"range": [1, 1024]}), ACCEPT]),
+    ("-p udp --sport 1024:65535 -j ACCEPT", [match("payload", 53, "!=", protocol="udp", field="sport"), ACCEPT]),
     ("-m set --match-set friends src -j ACCEPT", [port("udp", "@open"), ACCEPT]),
     ("-m conntrack --ctstate NEW -j NFQUEUE --queue-num 1", [{"queue": {"num": 1}}]),
     ("-m mark --mark 0x1 -j ACCEPT", [{"vmap": {"key": {"meta": {"key": "mark"}}, "data": "@verdicts"}}]),
