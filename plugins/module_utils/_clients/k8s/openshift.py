@@ -39,12 +39,7 @@ def refusal(access: Access, namespace: str, name: str) -> str:
     """Return the next step for a Route that a router has refused; "" if no more is known than its status says."""
     try:
         route = _get(access, f"/apis/{ROUTES}/namespaces/{namespace}/routes/{name}", f"Route {namespace}/{name}")
-        routers = {
-            str(router.get("routerName") or "default"): each.get("reason")
-            for router in (route.get("status") or {}).get("ingress") or ()
-            for each in router.get("conditions") or ()
-            if (each.get("type"), each.get("status")) == ("Admitted", "False")
-        }
+        routers = _refusing(route)
         rivals = _rivals(access, route) if "HostAlreadyClaimed" in routers.values() else []
     except SlipwayError:  # the failure that this explains matters more
         return ""
@@ -56,14 +51,25 @@ def refusal(access: Access, namespace: str, name: str) -> str:
     return printable(f"{by}: {step}") if routers else ""
 
 
+def _refusing(route: Object) -> dict[str, str | None]:
+    """Return the reason of each router that refuses a Route."""
+    return {
+        str(router.get("routerName") or "default"): each.get("reason")
+        for router in (route.get("status") or {}).get("ingress") or ()
+        for each in router.get("conditions") or ()
+        if (each.get("type"), each.get("status")) == ("Admitted", "False")
+    }
+
+
 def _rivals(access: Access, route: Object) -> list[str]:
-    """Return the Routes with the same host, oldest first. Those of one namespace may share it by their paths."""
+    """Return the Routes that have the host, oldest first. Those of one namespace may share it by their paths."""
     own, spec = route["metadata"], route["spec"]
     listed = _get(access, f"/apis/{ROUTES}/routes", "list of routes", field_selector=f"spec.host={spec.get('host')}")
     rivals = []
     for each in listed["items"]:
         theirs, same_path = each["metadata"], each["spec"].get("path") == spec.get("path")
-        if theirs["uid"] != own["uid"] and (same_path or theirs["namespace"] != own["namespace"]):
+        is_refused = _refusing(route).keys() <= _refusing(each).keys()  # as is the Route itself
+        if not is_refused and (same_path or theirs["namespace"] != own["namespace"]):
             rivals.append((theirs["creationTimestamp"], f"{theirs['namespace']}/{theirs['name']}"))
     return [name for _, name in sorted(rivals)]
 

@@ -63,7 +63,8 @@ def test_a_refused_route_ends_the_wait_and_names_the_owner_of_its_host(api, clie
     routers = [{"routerName": "default", "conditions": [refused]}]
     time.on_sleep = lambda _: api.objects[path].update(status={"ingress": routers})
     manifest = route("default", "web") | {"metadata": {"name": "web"}}
-    listed = {"items": [route("other", "old"), route("default", "api", "/api")]}
+    late = route("other", "late") | {"status": {"ingress": routers}}
+    listed = {"items": [route("other", "old"), route("default", "api", "/api"), late]}
     api.faults.append(Fault("GET", "/routes?fieldSelector=spec.host", status, listed))
     with pytest.raises(NotReady, match="HostAlreadyClaimed: it is taken") as raised:
         apply(client, Request("web", "default", (manifest,), timeout=300), print)
