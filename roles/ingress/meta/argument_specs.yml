@@ -324,7 +324,7 @@ argument_specs:
             description: Public Route 53 zone of the host names. Required unless O(ingress_aws.zone_id) is set.
           zone_id:
             type: str
-            description: Id of the zone, if several zones have the same name.
+            description: Id of the zone, if several have its name. Hosts are then checked only once the cluster exists.
           rules_quota:
             type: int
             description: The account's quota of rules for each load balancer, if AWS has raised it above 100.
