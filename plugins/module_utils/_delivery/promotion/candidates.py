@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -119,7 +120,7 @@ def for_rejection(
         records = folders[0].facts(name, digest, environment, "promoted", None) if has_it else []
         first = records[0].predicate["after"]["version"] if records else version
         image = f"{folder}/{name}@{digest}"
-        if first == version:
+        if first in (version, re.sub(r"-rc\.\d+", "", version)):  # a candidate's release is no earlier version
             images.append(image)
         else:
             notes.append(f"{name} {version} has the image of {first}, so it is left out; to include it, name {image}")

@@ -103,3 +103,12 @@ def test_a_rejected_version_spares_the_image_that_a_rollback_needs(registry):
 def test_a_waiting_version_is_rejected_at_its_candidate(registry):
     image = registry.promote("stage", "v1.0.0-rc.1", "one")
     assert registry.rejected("v1.0.0", waiting("v1.0.0-rc.1", image.digest)) == ([f"r.io/stage/shop@{image.digest}"], [])
+
+
+def test_a_candidate_is_rejected_with_its_own_release_but_not_with_an_earlier_one(registry):
+    for candidate in ("v1.0.0-rc.2", "v2.0.0-rc.1"):
+        image = registry.promote("stage", candidate, "one")
+    registry.promote("prod", "v1.0.0", "one")
+    assert registry.rejected("v1.0.0-rc.2") == ([f"r.io/stage/shop@{image.digest}"], [])
+    with pytest.raises(InvalidInput, match=r"has the image of v1\.0\.0"):
+        registry.rejected("v2.0.0-rc.1")
