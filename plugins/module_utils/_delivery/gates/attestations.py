@@ -129,6 +129,11 @@ def _next_command(code: str, reason: str) -> Remedy | None:
     return None
 
 
+def lacks_tests(reason: str) -> bool:
+    """Tell whether a saved verdict of this gate asks for a test result."""
+    return f"no {_NOUNS['tested']}" in reason
+
+
 def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime) -> _Judged:
     title = _title(required)
     remedy = _remedy(required, candidate, facts)

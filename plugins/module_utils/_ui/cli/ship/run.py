@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import lacks_tests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import next_steps
@@ -294,7 +295,7 @@ class Shipment:
         build = [f"  {self._command(self.route.build()[0])}"] if any(map(_lacks_signature, verdicts)) else []
         lacks_key = build or any(map(self._is_routine, verdicts))
         lines = [*(unsigned if lacks_key else ()), *build, *self._commands(task, saved, verdicts)]
-        if any("no test result" in each["reason"] for each in verdicts):
+        if any(lacks_tests(each["reason"]) for each in verdicts):
             lines = self.route.missing_tests(list(self.stops).index(task.environment)) or lines
         head = f"{task.variables['version']} waits in {task.environment} for: {_gates(verdicts)}."
         self._end(PERSON, head, *lines, f"Then: {self._again}")
