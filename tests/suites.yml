@@ -401,8 +401,8 @@ suites:
   neighbours-flux:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flux.py
     <<: *neighbours
-    cost: 450 # measured
-    fresh: 500 # compiles Flux
+    cost: 870
+    fresh: 800 # compiles Flux
   neighbours-flagger:
     command: pytest -q --numprocesses=0 --exitfirst tests/neighbours/test_flagger.py
     <<: *neighbours
