@@ -117,12 +117,16 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
         return remove(aws, request, found, check_mode)
     if request.place:
         zones.find(aws, request.place)  # fail before requesting a certificate that can't be validated
-    now = certificates.describe(aws, found.chosen.arn) if found.chosen else None
-    return _present(aws, request, found, now, check_mode)
+    return _present(aws, request, found, check_mode)
 
 
-def _present(aws: Aws, request: Request, found: CertificateMatches, now: Mapping[str, Any] | None, check_mode: bool) -> Result:
-    state = State()
+def ensure_among(aws: Aws, request: Request, ours: Sequence[Listed], check_mode: bool) -> Result:
+    """Ensure a certificate for a caller that has found the zone and listed our certificates."""
+    return _present(aws, request, CertificateMatches(tuple(ours), _choose(aws, request, ours)), check_mode)
+
+
+def _present(aws: Aws, request: Request, found: CertificateMatches, check_mode: bool) -> Result:
+    state, now = State(), certificates.describe(aws, found.chosen.arn) if found.chosen else None
     if found.chosen is None:
         state.after = {"names": list(request.names), "key_algorithm": request.key_algorithm, "tags": dict(request.tags)}
         if request.transparency_logging is not None:

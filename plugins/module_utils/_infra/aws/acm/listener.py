@@ -51,7 +51,7 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     other = replace(common, tags={**common.tags, _OTHER: "other"})
     parts = [(common, wanted.default), *((other, names) for names in wanted.others)]
     requests = [replace(settings, domain=names[0], names=tuple(sorted(names))) for settings, names in parts]
-    return _joined([issued.ensure(aws, each, check_mode) for each in requests], ours)
+    return _joined([issued.ensure_among(aws, each, ours, check_mode) for each in requests], ours)
 
 
 def _is_related(certificate: issued.Listed, common: issued.Request) -> bool:

@@ -85,7 +85,9 @@ def test_an_environment_keeps_its_certificate_and_gains_others(acm):
     assert (grown.arn, found["DomainName"], found["Status"]) == (earlier, "acm.example.com", "ISSUED")
     for in_use in ([earlier], [earlier, other]):
         serve(acm, *in_use)
-        again = acm.run(hostnames=names, **COMMON)
+        with acm.counted() as calls:
+            again = acm.run(hostnames=names, **COMMON)
+        assert (calls["ListCertificates"], calls["ListTagsForCertificate"]) == (1, 2)
         assert (again.changed, again.arn, again.other_arns) == (False, earlier, [other])
 
     serve(acm)
