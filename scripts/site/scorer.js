@@ -9,10 +9,11 @@ Search._performSearch = (_query, words) => {
   const stems = (text) => splitQuery(text.toLowerCase()).filter((word) => !stopwords.has(word)).map((word) => stemmer.stemWord(word));
   // Users of other tools have other words for the same things.
   const synonyms = ["app application service", "ssl tls https", "env environment", "var variable", "k8s kubernetes", "db database",
-    "postgres postgresql pg", "delete remove destroy", "config configure", "deploy redeploy release", "dockerfile containerfile",
+    "postgres postgresql pg", "delete remove destroy", "config configure", "deploy release", "dockerfile containerfile",
     "multiple multi several", "lock lease unlock", "cancel abort", "clean cleanup prune", "whitelist allowlist",
     "prod production", "repo repository", "folder directory", "cert certificate", "cost price", "mac macos", "dyno replica",
-    "auto automatic automatically", "concurrent parallel simultaneous", "resize enlarge", "undo revert rollback", "cron cronjob crontab"].map(stems);
+    "auto automatic automatically", "concurrent parallel simultaneous", "resize enlarge", "undo revert rollback", "cron cronjob crontab",
+    "nodejs node", "nextjs nuxt"].map(stems);
   const known = Object.keys({ ...terms, ...titleterms });
   const wanted = [...words].map((word) => {
     const forms = synonyms.find((group) => group.includes(word)) ?? [word, ...(known.includes(word) ? [] : known.filter((term) => term.startsWith(word)))];
