@@ -235,7 +235,25 @@ def _replace_or_raise(client: Client, item: Item, request: Request, error: Inval
     """Replace an object whose immutable field has changed, if that is allowed. Raise any other error."""
     if _replaceable(item) and any("immutable" in c["message"] for c in error.facts.get("causes", [])):
         return _replace(client, item, request)
+    now, wanted = _claim_sizes(item.live or {}), _claim_sizes(item.manifest)
+    if now and wanted and now != wanted:
+        where = f"kubectl --namespace {item.key.namespace}"
+        raise InvalidInput(
+            f"{item.key} has volumes of {now}, and Kubernetes can't change that to {wanted}. Write {now} again, or:\n"
+            f"  enlarge its claims: {where} edit pvc\n"
+            f"  remove only the StatefulSet: {where} delete statefulset {item.key.name} --cascade=orphan\n"
+            "  and repeat this run",
+            **error.facts,
+        )
     raise error
+
+
+def _claim_sizes(stateful: Object) -> str:
+    try:
+        templates = stateful["spec"]["volumeClaimTemplates"]
+        return ", ".join(each["spec"]["resources"]["requests"]["storage"] for each in templates)
+    except (KeyError, TypeError):  # another kind, or a manifest that the API server has just refused
+        return ""
 
 
 def _send(client: Client, item: Item, planned: Plan, request: Request) -> Applied:

@@ -280,3 +280,15 @@ def test_an_autoscaled_workload_begins_with_its_least_number_of_pods(api: KubeAp
     assert not bring(client, deployment, autoscaler, wait=False).changed
     assert bring(client, deployment | {"spec": {"paused": True}}, autoscaler, wait=False).changed
     assert api.objects[path]["spec"]["replicas"] == 5
+
+
+@pytest.mark.parametrize("check", [True, False])
+def test_a_larger_volume_of_a_statefulset_is_refused_with_the_steps(client, check):
+    def stateful(size):
+        claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": size}}}
+        spec = {"volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": claim}]}
+        return {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "db"}, "spec": spec}
+
+    bring(client, NAMESPACE, stateful("2Gi"), wait=False)
+    with pytest.raises(InvalidInput, match=r"(?s)of 2Gi, .* to 5Gi.*x delete statefulset db --cascade=orphan"):
+        bring(client, NAMESPACE, stateful("5Gi"), wait=False, check=check)
