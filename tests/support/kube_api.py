@@ -9,6 +9,7 @@ All clusters of a process take turns on one server. A turn gives their objects n
 from __future__ import annotations
 
 import json
+import threading
 import uuid
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -302,7 +303,7 @@ def _fill(given: Object, /, **defaults: Any) -> Object:
 @contextmanager
 def running(api: KubeApi | None = None) -> Iterator[KubeApi]:
     """The front on a free port of 127.0.0.1."""
-    api = api or KubeApi()
+    api, ended = api or KubeApi(), threading.Event()
 
     class Handler(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -312,7 +313,13 @@ def running(api: KubeApi | None = None) -> Iterator[KubeApi]:
         def _serve(self) -> None:
             length = int(self.headers.get("Content-Length") or 0)
             body = json.loads(self.rfile.read(length)) if length else {}
-            status, answer = api.answer(self.command, self.path, {key.lower(): value for key, value in self.headers.items()}, body)
+            headers = {key.lower(): value for key, value in self.headers.items()}
+            with LOCK:
+                # An open connection outlives the front. Its request would put this test's objects into the next test.
+                if ended.is_set():
+                    self.close_connection = True
+                    return
+                status, answer = api.answer(self.command, self.path, headers, body)
             data = answer.encode() if isinstance(answer, str) else json.dumps(answer).encode()
             self.send_response(status)
             self.send_header("Content-Type", "application/json")
@@ -328,4 +335,7 @@ def running(api: KubeApi | None = None) -> Iterator[KubeApi]:
 
     with serving(Handler) as url:
         api.url = url
-        yield api
+        try:
+            yield api
+        finally:
+            ended.set()

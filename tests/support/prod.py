@@ -114,9 +114,11 @@ class Prod:
     @contextmanager
     def untouched(self):
         """Nothing may be written meanwhile but the Lease and plans."""
-        before, asked = json.dumps(self._objects(), sort_keys=True), len(self.registry.requests)
+        before, asked = self._objects(), len(self.registry.requests)
         yield
-        assert json.dumps(self._objects(), sort_keys=True) == before
+        after = self._objects()
+        written = [path for path in {*before, *after} if before.get(path) != after.get(path)]
+        assert not written, written
         assert {method for method, _ in self.registry.requests[asked:]} <= {"GET", "HEAD"}
 
     def _objects(self):

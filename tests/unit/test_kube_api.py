@@ -4,13 +4,15 @@
 
 from __future__ import annotations
 
+import http.client
 import subprocess
 import sys
 import time
+from contextlib import closing, suppress
 from pathlib import Path
 
 import pytest
-from support.kube_api import KubeApi, whole
+from support.kube_api import KubeApi, running, whole
 from support.tree import CHECKOUT
 
 SHOP = "/api/v1/namespaces/shop"
@@ -24,6 +26,20 @@ def test_each_cluster_has_its_own_namespaces_and_kinds() -> None:
     pod = whole({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "one"}})
     for api, expected in [(strict, (403, 404)), (lax, (201, 200)), (empty, (404, 404))] * 2:
         assert (api.answer("POST", f"{SHOP}/pods?dryRun=All", {}, pod)[0], api.answer("GET", "/apis/example.com/v1", {}, {})[0]) == expected
+
+
+def test_a_connection_that_outlives_its_front_changes_nothing_in_the_next_test():
+    with running() as earlier:
+        connection = http.client.HTTPConnection(earlier.url.removeprefix("http://"))
+        connection.request("GET", SHOP)
+        connection.getresponse().read()
+    later = KubeApi()
+    later.put(SHOP, {"apiVersion": "v1", "kind": "Namespace"})
+    before = later.stored()
+    connection.request("GET", SHOP)
+    with closing(connection), suppress(ConnectionError):
+        connection.getresponse().read()
+    assert later.stored() == before
 
 
 @pytest.mark.slow
