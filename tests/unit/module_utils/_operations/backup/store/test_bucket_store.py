@@ -9,12 +9,13 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.task import backup_jobs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, ensure, identity
-from support import aws, backup_store
+from support import aws, backup_store, tls
 from support.backup_store import Site, quiet
 from support.eks import Account
 from support.playbooks import HERE, ansible_playbook
@@ -181,6 +182,27 @@ def test_the_earlier_shared_role_loses_its_rights_after_postgres_has_left(site: 
     assert (converge(site), reach(cloud, "shop", keys), converge(site)) == (True, set(), False)
     ensure.leave(site.given(), False, quiet)
     assert "slipway-shop-backups" not in [each["RoleName"] for each in iam.list_roles()["Roles"]]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("namespace", "warnings"), [("shop", 1), ("tools", 0)])
+def test_named_credentials_beside_the_services_give_a_warning_once(site, account, namespace, warnings):
+    others_bucket(account)
+    (site.project / ".slipway/shop/secrets").mkdir(parents=True)
+    (site.project / ".slipway/shop/secrets/saver").write_text(f"{aws.ACCESS_KEY}:{aws.SECRET_KEY}\n")
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim"}
+    site.api.put(f"/api/v1/namespaces/{namespace}/persistentvolumeclaims/files", claim)
+    site.api.put("/api/v1/namespaces/backup", {"apiVersion": "v1", "kind": "Namespace"})
+    with tls.front(urlsplit(account.url).port, site.project) as (host, ca_file):
+        server = {"endpoint": f"https://{host}", "ca_file": str(ca_file), "credentials": "saver"}
+        site.settings["store"] = {"bucket": BUCKET, "region": "eu-west-1", **server}
+        site.settings["claims"] = [{"namespace": namespace, "claim": "files"}]
+        site.facts = {}
+        site.ensure()
+        state = {"kubeconfig": site.option()["kubeconfig"], "namespace": "kube-system", "environment": "shop"}
+        given = {"backups": site.option(), "state": state, "aws": {}, "results": {}, "services_namespace": "shop"}
+        runs = [backup_jobs({"site": given, "namespace": "backup", "image": "restic"}, False, quiet) for _ in range(2)]
+    assert [sum("can delete all backups" in each for each in run.warnings) for run in runs] == [warnings, 0]
 
 
 @pytest.mark.parametrize("environment", ["dev", "a" * 39])
