@@ -119,7 +119,8 @@ def test_files_return_with_their_attributes_while_a_writer_goes_on(pods: Pods, m
             with (pods.data / "uploads/log").open("a") as log:
                 log.write("line\n")
             made = real(*words)
-            mapped[0] = ord("2")  # the page is dirty already, so the file's times stay
+            if mapped[0] != ord("2"):  # only once: in a later pass, the kernel may have flushed the page
+                mapped[0] = ord("2")  # the page is dirty already, so the file's times stay
             return made
 
         monkeypatch.setattr(repository, "save", save)
