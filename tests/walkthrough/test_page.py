@@ -65,7 +65,7 @@ def change_it() -> None:
         answers("queued:")
         until(lambda: "Listening at" in log.read_text().partition("tally: synced tally.py")[2], what=log.read_text)
         status = typed("./slipway local status").stdout
-        assert re.search(r"tally-worker-\S+: no: not released", status)
+        assert re.search(r"not released.*\n.* the same holds for .*tally-worker-", status)
         assert "no verdict was signed, because synced files" in typed("./slipway local verify --no-rollout").stdout
         watch.send_signal(signal.SIGINT)
         assert watch.wait(300) == 130

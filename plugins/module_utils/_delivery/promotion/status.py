@@ -229,6 +229,9 @@ def _further(service: Service) -> Iterator[tuple[str, str, str, str]]:
 def _remarks(service: Service) -> Iterator[str]:
     if service.as_intended == NO:
         yield f"not as intended: {service.reason}"
+        same = [pod.pod for pod in service.pods if pod.verdict == NO and service.reason.endswith(pod.reason)]
+        if others := [name for name in same if not service.reason.startswith(f"{name}: ")]:
+            yield f"the same holds for {', '.join(others)}"
     if service.healthy == NO:
         yield f"not healthy: {service.health}"
     if service.bypass:

@@ -119,6 +119,14 @@ def test_one_pod_of_two_runs_something_else(api: KubeApi, tmp_path: Path) -> Non
     assert ("not as intended: hello-2: web: it runs" in told, max(map(len, told.split())) < 30) == (True, True)
 
 
+def test_every_wrong_pod_is_named_and_their_reason_once(api, tmp_path):
+    record(tmp_path / "ledger.jsonl")
+    for name in ("hello-2", "hello-3", "hello-4"):
+        start(api, name, OTHER)
+    shown = "\n".join(lines(show(api, tmp_path)))
+    assert [shown.count(words) for words in ("hello-1", "hello-2", "hello-3", "hello-4", "it runs")] == [0, 1, 1, 1, 1]
+
+
 CASES: dict[str, tuple[Any, str, str]] = {
     "the cluster wants something else": (lambda api, folder: deploy(api, OTHER), "no", "the cluster wants"),
     "the service is gone": (lambda api, folder: (api.objects.pop("/apis/apps/v1/namespaces/hello/deployments/hello"), None), "no", "missing in the cluster"),
