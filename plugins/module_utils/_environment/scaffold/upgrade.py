@@ -72,8 +72,7 @@ def plan(folder: Path, template: Sequence[File], origin: jobs.Origin, pin: str, 
     known = {line.split(" ")[0] for line in old_lock}
     policies = list(jobs.policies(origin))
     current -= {each.path for each in policies if renamed}
-    # A file that still trusts main would let in whoever creates that branch.
-    current -= {path for path in known if origin.branch != "main" and _MAIN.search(_text(folder / path))}
+    current -= _left_at_main(folder, current, origin.branch)
     wanted = [
         replace(each, text=each.text.replace("branches: [main]", f"branches: [{origin.branch}]"))
         for each in (*template, *policies)
@@ -118,6 +117,11 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     if planned.before:
         yield f"read what else you must do: {DOCUMENTATION}/start/upgrade.md"
         yield "run ./slipway ENVIRONMENT deploy --check"
+
+
+def _left_at_main(folder: Path, paths: set[str], branch: str) -> set[str]:
+    """A file that still trusts main would let in whoever creates that branch."""
+    return {path for path in paths if branch != "main" and _MAIN.search(_text(folder / path))}
 
 
 def _unknown_to_pipelines(folder: Path) -> str:
