@@ -75,9 +75,12 @@ def test_each_request_that_goes_to_a_neighbour_is_told(tmp_path, own, guarded):
         assert found == "silent" or ("news/score.yaml" in text and "shop.example.org" in text)
 
 
-def test_a_wildcard_with_a_longer_path_passes_a_login(tmp_path):
+@pytest.mark.parametrize("wildcard", ["*.example.com", f"*.{OWN}"])
+def test_a_wildcard_with_a_longer_path_passes_a_login(tmp_path, wildcard):
     shop = service(tmp_path, "shop", route(), login=[]) | {"host": "shop.example.com"}
-    assert outcome(shop, service(tmp_path, "news", route("*.example.com", "/account")))[0] == "refused"
+    home = {"host": "example.com"} if OWN in wildcard else {}
+    found, text = outcome(shop, service(tmp_path, "news", route(wildcard, "/account")) | home)
+    assert (found, "would pass the login of shop" in text) == ("refused", True)
 
 
 @pytest.mark.parametrize(("owner", "guest"), list(itertools.product([OWN, "www.example.org"], repeat=2)))

@@ -48,7 +48,7 @@ case "$*" in
   *"apply --server-side"*)
     cat > applied.json
     case "$(cat applied.json)" in
-      *DaemonSet*) echo 'slipway.platform/pod-network:2 observed' > agent ;;
+      *DaemonSet*) echo 'slipway.platform/pod-network:2 observed' > agent; touch agent-applied ;;
       *StorageClass*) { cat applied.json; echo; } > storage-class ;;
       *volume-provisioner*Deployment*) mv applied.json storage-provisioner ;;
       *snapshots*Deployment*) mv applied.json storage-snapshots ;;
@@ -201,7 +201,7 @@ def test_policies_are_enforced_as_decided(standing: Standing, now: str, decision
     standing.request = replace(standing.request, pod_network=release, network_policy=decision)
     (standing.folder / "busy").touch()  # the API stops answering once
     result = standing.converge()
-    assert any("network policies are" in action for action in result.actions) == changes
+    assert (standing.folder / "agent-applied").exists() == changes
     assert result.network_policy == enforced
 
 
