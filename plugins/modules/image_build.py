@@ -106,7 +106,9 @@ options:
     default: ""
     version_added: 0.1.0
   bases:
-    description: Base images by build argument name, each as C(registry/repository@digest).
+    description:
+      - Base images by build argument name, each as C(registry/repository@digest).
+      - A build gets only those that its Containerfile uses. A change of the others causes no build.
     type: dict
     default: {}
   registry:

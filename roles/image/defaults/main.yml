@@ -1,7 +1,7 @@
 ---
 image_project_dir: .
 image_bases: {}
-# Change it to rebuild the base images from the latest packages. This also rebuilds the images of all services.
+# Change it to rebuild the base images from the latest packages. This also rebuilds the images that use them.
 image_base_generation: "1"
 image_record_dir: ""
 image_tagged: []

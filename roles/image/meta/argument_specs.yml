@@ -87,7 +87,7 @@ argument_specs:
         type: dict
         description:
           - Base images by the name of the build argument that passes them (C(BUILD_BASE), C(RUNTIME_BASE)), each as C(registry/repository@digest).
-          - If empty, base images for Python are built from Debian packages and pushed.
+          - If empty, base images for Python are built from Debian packages and pushed, if a Containerfile uses one.
         default: {}
       image_base_generation:
         type: str

@@ -6,7 +6,9 @@
     record_dir: "{{ image_record_dir | default(omit, true) }}"
     registry: "{{ __image_registry }}"
   register: __image_made_bases
-  when: image_bases | length == 0
+  when:
+    - image_bases | length == 0
+    - query('slipway.platform.used_bases', 'BUILD_BASE', 'RUNTIME_BASE', services=image_services) | length > 0
 
 - name: Build an image of every service
   slipway.platform.image_build:
@@ -14,6 +16,6 @@
     project_dir: "{{ image_project_dir }}"
     order_dir: "{{ image_order_dir }}"
     built_dir: "{{ image_built_dir }}"
-    bases: "{{ image_bases or __image_made_references }}"
+    bases: "{{ image_bases if __image_made_bases is skipped else __image_made_references }}"
     registry: "{{ __image_registry }}"
   register: __image_built

@@ -12,7 +12,7 @@ import json
 import os
 import shutil
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
@@ -42,18 +42,20 @@ class Filled:
 def order(request: services.Request, params: Mapping[str, Any], folder: Path) -> services.Result:
     """Write the order, with the options of ``image_build`` for the missing images. Build nothing."""
     with request.registry:
-        absent = services.unbuilt(request)
+        images = services.unbuilt(request)
+        absent = [image.service.name for image in images]
+        used_bases = {name: reference for image in images for name, reference in image.bases.items()}
         request.progress(f"images to build: {', '.join(absent) or 'none'}")
         if request.check_mode:
             return services.Result({}, absent)
         _empty(folder / "order")
-        for number, base in _own_bases(request).items() if absent else ():
+        for number, base in _own_bases(replace(request, bases=used_bases)).items():
             layout = Layout.create(folder / _BASES / f"base-{number}")
             layout.set_root(_download(request.registry, base.repository, str(base.digest), layout))
     # The next job may have its checkout in another place.
     wanted = [each for each in params["services"] if each["name"] in absent]
     relative = [{**each, "source": os.path.relpath(each["source"], request.project)} for each in wanted]
-    written = {"services": relative, "bases": dict(request.bases), "host": request.registry.host}
+    written = {"services": relative, "bases": used_bases, "host": request.registry.host}
     files.write(folder / _ORDER, json.dumps(written, indent=1), 0o644)
     return services.Result({}, absent)
 
@@ -78,13 +80,14 @@ def fill(request: services.Request, folder: Path) -> Filled:
     if request.check_mode:
         return Filled(built)
     _empty(folder / _BUILT)
-    local, layers = dict[str, str](), dict[str, Descriptor]()
+    local, layers = dict[str, str](), dict[str, dict[str, Descriptor]]()
     for number in _own_bases(request) if built else ():
         layout = Layout(folder / _BASES / f"base-{number}")
         pull = [command.find("buildah", "buildah"), "pull", "--quiet", f"oci:{layout.path.name}"]
         said = command.run(pull, deadline=_DEADLINE, env=request.environment(), cwd=layout.path.parent).stdout
-        local[sorted(request.bases)[number]] = said.split()[-1]
-        layers |= _layers(layout)
+        name = sorted(request.bases)[number]
+        local[name] = said.split()[-1]
+        layers[name] = _layers(layout)
 
     def keep(wanted: services.ImageSpec, made: services.Made) -> None:
         shutil.copytree(made[0].path, _place(folder, wanted), copy_function=shutil.copyfile)
@@ -96,7 +99,7 @@ def fill(request: services.Request, folder: Path) -> Filled:
     return Filled(built)
 
 
-def taken(request: services.Request, folder: Path) -> Callable[[services.ImageSpec], services.Made]:
+def taken(folder: Path) -> Callable[[services.ImageSpec], services.Made]:
     """Return the supply for ``services.ensure``. It raises ``InvalidInput`` for anything but the ordered image."""
 
     def take(wanted: services.ImageSpec) -> services.Made:
@@ -104,7 +107,7 @@ def taken(request: services.Request, folder: Path) -> Callable[[services.ImageSp
         if not place.is_dir():
             raise InvalidInput(f"{folder / _BUILT} has no image of {name} for this source and these bases: {_AGAIN}")
         try:
-            return _checked(place, services.annotations_of(request, wanted))
+            return _checked(place, services.annotations_of(wanted))
         except (OSError, ValueError, KeyError, TypeError, AttributeError, InvalidInput) as error:
             raise InvalidInput(f"{place} is not the ordered image of {name}, so nothing is pushed: {_AGAIN}") from error
 

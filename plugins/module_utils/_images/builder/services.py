@@ -29,6 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_repository
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import (
+    bases,
     buildah,
     containerfile,
     failure,
@@ -91,13 +92,14 @@ class ImageSpec:
     """A requested image: its source, its key, and its possible tags in order of preference.
 
     ``migration``: as in ``Image``.
-    ``containerfile`` is relative to the source.
+    ``containerfile`` is relative to the source. ``bases``: those of the request that it uses.
     """
 
     service: Service
     source: source.Source
     key: str
     containerfile: str
+    bases: Mapping[str, str]
     migration: str = ""
 
     @property
@@ -164,25 +166,30 @@ def ensure(request: Request, supply: Callable[[ImageSpec], Made] | None = None) 
     return Result(images, built, {"before": "", "after": "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)})
 
 
-def unbuilt(request: Request) -> list[str]:
-    """Return the services whose image the registry lacks."""
-    return [each.name for each in request.services if not _existing(request, _inspect(request, each))[1]]
+def unbuilt(request: Request) -> list[ImageSpec]:
+    """Return the images that the registry lacks."""
+    images = (_inspect(request, service) for service in request.services)
+    return [image for image in images if not _existing(request, image)[1]]
 
 
 def build_only(
     request: Request,
     local: Mapping[str, str],
-    layers: Mapping[str, Descriptor],
+    layers: Mapping[str, Mapping[str, Descriptor]],
     keep: Callable[[ImageSpec, Made], None],
 ) -> None:
-    """Build every image without the registry. ``local``: bases in buildah's storage, which have these ``layers``."""
+    """Build every image without the registry. ``local``: bases in buildah's storage. ``layers``: those of each."""
     wanted = [_inspect(request, service) for service in request.services]
 
     def build(one: ImageSpec, recipe: buildah.Recipe) -> None:
-        with _made(request, one, replace(recipe, base_layers=layers)) as made:
+        own_layers = {diff_id: layer for name in one.bases for diff_id, layer in layers.get(name, {}).items()}
+        with _made(request, one, replace(recipe, base_layers=own_layers)) as made:
             keep(one, made)
 
-    recipes = _recipes(replace(request, bases={**request.bases, **local}), wanted)
+    def on_local_bases(image: ImageSpec) -> ImageSpec:
+        return replace(image, bases={name: local.get(name, reference) for name, reference in image.bases.items()})
+
+    recipes = _recipes(request, [on_local_bases(image) for image in wanted])
     with ThreadPoolExecutor(_PARALLEL) as pool:
         list(pool.map(build, wanted, recipes))
 
@@ -197,7 +204,9 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
         raise InvalidInput(f"{service.name}: {said}; choose another name")
     with wrong_at(service.name):
         service.place.check(request.project)
-        found, file = service.place.identify(service.stage, {**request.bases, **service.arguments}), service.place.file
+        used_names = bases.used(service.source / service.containerfile, request.bases, service.arguments)
+        used_bases = {name: request.bases[name] for name in used_names}
+        found, file = service.place.identify(service.stage, {**used_bases, **service.arguments}), service.place.file
     if found.dirty:
         state = "has uncommitted changes" if found.revision else "was never committed"
         request.progress(f"image {service.name}: {service.source} {state}, so the tag is derived from its content: {found.tag}")
@@ -213,9 +222,9 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
         **{f"secret {name}": "" for name in service.secrets},
         **{f"argument {name}": value for name, value in service.arguments.items()},
         # Use the digest only, so that the same base in another registry gives the same image.
-        **{f"base {name}": _base_digest(request, name, value) for name, value in request.bases.items()},
+        **{f"base {name}": _base_digest(request, name, value) for name, value in used_bases.items()},
     }
-    return ImageSpec(service, found, build_cache.key_of(inputs), file, _migration(service, found, file))
+    return ImageSpec(service, found, build_cache.key_of(inputs), file, used_bases, _migration(service, found, file))
 
 
 def _migration(service: Service, found: source.Source, file: str) -> str:
@@ -286,7 +295,7 @@ def _recipes(request: Request, absent: Sequence[ImageSpec]) -> list[buildah.Reci
 def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
     service, values = wanted.service, secrets.read(wanted.service.secrets)
     text = (wanted.source.path / wanted.containerfile).read_text(errors="surrogateescape")
-    arguments = {**request.bases, **wanted.arguments}
+    arguments = {**wanted.bases, **wanted.arguments}
     file = parsing.parse(text, wanted.containerfile, arguments)
     needed = file.needed(service.stage)
     pinned = buildah.needs_pinned(lacking.least(needed, file.head))
@@ -308,7 +317,7 @@ def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
         wanted.source,
         wanted.containerfile,
         service.stage,
-        request.bases,
+        wanted.bases,
         wanted.arguments,
         {},
         request.cache,
@@ -331,9 +340,9 @@ def _without_effect(wanted: ImageSpec, file: parsing.File) -> Iterator[str]:
 
 
 def _build(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Image:
-    bases = _base_layers(request)
-    with _made(request, wanted, replace(recipe, base_layers=bases[0])) as made:
-        return _publish(request, wanted, made, bases[1])
+    layers, origins = _base_layers(request, wanted)
+    with _made(request, wanted, replace(recipe, base_layers=layers)) as made:
+        return _publish(request, wanted, made, origins)
 
 
 @contextmanager
@@ -343,7 +352,7 @@ def _made(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Iterat
         if recipe.pinned:
             fetch.ensure("buildah", request.cache, Ticker(say))
         with workspace(request.cache, request.environment, recipe.program) as folder:
-            annotated = annotations_of(request, wanted)
+            annotated = annotations_of(wanted)
             layout = buildah.build(recipe, folder, request.access, request.environment(), annotated, say)
             say(Passing(f"image {name}: creating the SBOM"))
             syft, created = fetch.program("syft", request.cache, Ticker(say)), buildah.timestamp(wanted.source.epoch)
@@ -370,18 +379,18 @@ def _publish(request: Request, wanted: ImageSpec, made: Made, origins: Mapping[D
     # Look again: another service may have taken the tag in the same repository.
     _, tag = _find(registry, wanted)
     request.progress(Passing(f"image {wanted.service.name}: pushing {tag}"))
-    push_layout(registry, layout, repository, origins=_base_layers(request)[1] if origins is None else origins)
+    push_layout(registry, layout, repository, origins=_base_layers(request, wanted)[1] if origins is None else origins)
     attached = referrers.attach(registry, repository, root, referrers.Artifact(names.SPDX, document, sbom.MARK))
     # Write the tag last: others look for it, so everything that belongs to the image must exist.
     tagging.put(registry, repository, tag, layout.blob(root.digest).read_bytes(), root.media_type)
     return _image(request, wanted, tag, root.digest, str(attached.digest))
 
 
-def _base_layers(request: Request) -> tuple[dict[str, Descriptor], dict[Digest, str]]:
+def _base_layers(request: Request, wanted: ImageSpec) -> tuple[dict[str, Descriptor], dict[Digest, str]]:
     """Return the layers of the bases in our registry by their ``diff_id``, and the repositories that contain them."""
     layers: dict[str, Descriptor] = {}
     origins: dict[Digest, str] = {}
-    for name, text in request.bases.items():
+    for name, text in wanted.bases.items():
         base = _pinned(name, text)
         if base.registry != request.registry.host:
             continue
@@ -398,9 +407,9 @@ def _base_layers(request: Request) -> tuple[dict[str, Descriptor], dict[Digest, 
     return layers, origins
 
 
-def annotations_of(request: Request, wanted: ImageSpec) -> dict[str, str]:
+def annotations_of(wanted: ImageSpec) -> dict[str, str]:
     """Return the annotations of the image (OCI image specification 1.1, "Pre-Defined Annotation Keys")."""
-    runtime = request.bases.get("RUNTIME_BASE", "")
+    runtime = wanted.bases.get("RUNTIME_BASE", "")
     base = _pinned("RUNTIME_BASE", runtime) if runtime else None
     values = {
         names.TITLE: wanted.service.name,

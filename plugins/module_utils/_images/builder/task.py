@@ -29,7 +29,7 @@ def image_build(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         raise InvalidInput("order_dir and built_dir belong to different jobs: set only one of them")
     if params.get("order_dir"):
         return handover.order(request, params, request.project / params["order_dir"])
-    supply = handover.taken(request, request.project / params["built_dir"]) if params.get("built_dir") else None
+    supply = handover.taken(request.project / params["built_dir"]) if params.get("built_dir") else None
     return services.ensure(request, supply)
 
 

@@ -53,7 +53,7 @@ class Jobs:
 
     def release(self):
         request = self.with_token()
-        return services.ensure(request, handover.taken(request, self.folder))
+        return services.ensure(request, handover.taken(self.folder))
 
 
 @pytest.fixture
@@ -75,6 +75,18 @@ def test_only_missing_images_are_built_and_that_without_the_registry(jobs):
     assert all(("shop", each["digest"]) in jobs.fake.blobs for each in manifest["layers"])
     assert (jobs.order(), jobs.build(), jobs.release().images["shop"]) == ([], [], image)
     assert not (jobs.folder / "order/bases").exists()
+
+
+def test_an_order_has_only_the_bases_that_its_images_use(jobs):
+    write(jobs.project, {"go/Containerfile": "ARG RUNTIME_BASE\nFROM scratch\nCOPY a /a\n", "go/a": "A"})
+    [shop] = jobs.params["services"]
+    jobs.params["services"].append(shop | {"name": "go", "source": str(jobs.project / "go")})
+    jobs.params["bases"]["BUILD_BASE"] = f"{jobs.fake.host}/absent@sha256:{'a' * 64}"
+    assert jobs.order() == jobs.build() == jobs.release().built == ["shop", "go"]
+    write(jobs.project, {"go/a": "B"})
+    assert jobs.order() == ["go"]
+    assert not (jobs.folder / "order/bases").exists()
+    assert jobs.build() == jobs.release().built == ["go"]
 
 
 def test_anything_but_the_ordered_image_is_refused(jobs, tmp_path):

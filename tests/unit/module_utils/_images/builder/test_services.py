@@ -37,7 +37,7 @@ def fake() -> Iterator[FakeRegistry]:
 def folder(tmp_path: Path) -> Path:
     folder = tmp_path / "hello"
     folder.mkdir()
-    (folder / "Containerfile").write_text("FROM scratch\n")
+    (folder / "Containerfile").write_text("ARG RUNTIME_BASE=scratch\nFROM ${RUNTIME_BASE}\n")
     for command in (["init", "-q"], ["add", "."], ["-c", "user.name=n", "-c", "user.email=e@x", "commit", "-q", "-m", "one"]):
         subprocess.run(["git", "-C", str(folder), *command], check=True, capture_output=True)
     return folder
@@ -154,6 +154,21 @@ def test_the_key_ignores_where_a_base_is(fake: FakeRegistry, folder: Path) -> No
     moved = BASE.replace("localhost/base", "registry.example.org/mirror/base")
     assert wanted(fake, folder).key == wanted(fake, folder, bases={"RUNTIME_BASE": moved}).key
     assert wanted(fake, folder).key != wanted(fake, folder, bases={"RUNTIME_BASE": OTHER_BASE}).key
+
+
+def test_an_unused_base_leaves_no_trace_in_an_image(fake: FakeRegistry, folder: Path) -> None:
+    (folder / "Containerfile").write_text("ARG RUNTIME_BASE\nFROM scratch\n")
+    offered, image = request(fake, folder), wanted(fake, folder)
+    assert image.key == wanted(fake, folder, bases={}).key
+    assert not {names.BASE_NAME, names.BASE_DIGEST} & services.annotations_of(image).keys()
+    assert services._recipe(offered, image).all_arguments == {}
+
+
+def test_the_key_of_an_image_on_both_bases_is_that_of_earlier_releases(fake: FakeRegistry, tmp_path: Path) -> None:
+    (tmp_path / "Containerfile").write_text("FROM $BUILD_BASE\nFROM $RUNTIME_BASE\n")
+    image = wanted(fake, tmp_path, bases={"BUILD_BASE": OTHER_BASE, "RUNTIME_BASE": BASE})
+    assert image.key == "d3d663e45cd2e72c"
+    assert services.annotations_of(image)[names.BASE_NAME] == "base"
 
 
 def program(path: Path, name: str, text: str) -> None:
