@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import partial
 from typing import Any
 
@@ -60,10 +60,26 @@ def _logs(records: Records) -> Iterable[Fact]:
         elif store and store.has_pods(pods):
             read = proven(service, "a search of the log database finds lines of its pods", Coverage.of("the log database"))
             yield _with_probe(records, service, read, "logged_after_seconds")
+        elif _has_logged(records, pods):
+            yield failed(service, "the log database has no line of its pods, although they have logged", _AGAIN)
         else:
-            yield failed(service, "the log database has no line of its pods", f"let it write to standard output, and {_AGAIN}")
+            advice = "let it write a line to standard output, for example at its start, and repeat the audit"
+            yield unknown(service, "its pods have logged nothing, so no line shows that logs are collected", advice)
 
     return records.each(of, together=True) if store else ()
+
+
+def _has_logged(records: Records, pod_names: Collection[str]) -> bool:
+    """Tell whether Kubernetes has a line of these pods. Each container counts, as it does in the log database."""
+    for pod in records.context.cluster.of("Pod", records.namespace):
+        name, spec = pod["metadata"]["name"], pod["spec"]
+        if name not in pod_names:
+            continue
+        for container in (*spec["containers"], *spec.get("initContainers", ())):
+            lines = records.client.log(records.namespace, name, container["name"])
+            if any(line.strip() for line in lines):
+                return True
+    return False
 
 
 def _metrics(records: Records) -> Iterator[Fact]:

@@ -241,6 +241,10 @@ def _report(verdict: str, coverage: dict[str, Any] | None = None, **more: Any) -
     return _write("reports/scan.json", json.dumps(report))
 
 
+def _pod_writes(text: str) -> Callable[[World], None]:
+    return lambda world: world.api.logs.update({"/api/v1/namespaces/shop/pods/shop/log": text})
+
+
 def _stranger(world: World) -> None:
     spec = {"containers": [{"name": "db", "image": "postgres:17.2"}]}
     world.put("StatefulSet", "shop", "legacy", spec={"template": {"spec": spec}})
@@ -301,7 +305,8 @@ CASES: list[tuple[str, dict[str, Any], State, str]] = [
     ("api-gateway", {**AWS, "then": _asks_for_a_login}, UNKNOWN, "shop ask for no login"),
     ("metrics", {"results": {"observability": OURS | {"targets": []}}}, UNKNOWN, "names no target"),
     ("backups", {"backups": {}}, UNKNOWN, "saves nothing"),
-    ("logs", {"stored": 0}, FAILED, "no line"),
+    ("logs", {"stored": 0, "then": _pod_writes("listening\n")}, FAILED, "no line"),
+    ("logs", {"stored": 0, "then": _pod_writes("")}, UNKNOWN, "its pods have logged nothing"),
     ("logs", OFF, FAILED, "is off"),
     ("logs", {**AWS, "checks": {}}, CONFIGURED, "probes=observability"),
     ("logs", AWS, PROVEN, "it was seen"),
