@@ -49,12 +49,20 @@ class Released:
     """The live workloads at the start of the drill, so that a release during it changes nothing. ``servers``: by the host in their binding.
 
     ``left_out``: the services whose migration is superseded, and so does not run on the copies.
+    ``with_workers``: the services that have further processes, which get no twin.
     """
 
     services: Sequence[Original]
     servers: Mapping[str, Original]
     settings: Settings
     left_out: Sequence[str] = ()
+    with_workers: Collection[str] = ()
+
+    def gaps(self, service: Original) -> list[str]:
+        """Return the things that the start of a service's twin does not show."""
+        unprobed = [] if service.has_own_probe else ["whether a program without a readinessProbe works"]
+        workers = ["the start of workers"] if service.name in self.with_workers else []
+        return [*unprobed, *workers]
 
 
 def read(client: Client, namespace: str, wanted: Collection[str], left_out: Collection[str]) -> Released:
@@ -73,7 +81,8 @@ def read(client: Client, namespace: str, wanted: Collection[str], left_out: Coll
     hosts = {host for each in settings.values() if (host := host_of(each))}
     servers = {host: server for host in sorted(hosts) if (server := _server(client, host))}
     skipped = [name for name in names if name in old and not first[name]]
-    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))}, skipped)
+    with_workers = {parts.service_of(deployment) for deployment in deployments if parts.process_of(deployment)}
+    return Released(services, servers, {**settings, **_settings(client, list(servers.values()))}, skipped, with_workers)
 
 
 def with_callees(wanted: Collection[str], policies: Sequence[Object], available: Collection[str]) -> list[str]:

@@ -187,8 +187,9 @@ class Drill:
         subjects = list(map(_subject, self.outcome.images))
         with self.outcome.checking("start", *subjects), self.outcome.recovering():
             services.start(self.box, released, copies, self.secrets, fence, seconds)
-            for subject in subjects:
-                self.outcome.note(subject, "start", Coverage.of("the start of its web process on the copies"))
+            for service in released.services:
+                coverage = Coverage.of("the start of its web process on the copies", without=released.gaps(service))
+                self.outcome.note(_subject(service.name), "start", coverage)
 
 
 def _subject(service: str) -> str:

@@ -63,6 +63,13 @@ class Original:
     def claims(self) -> set[str]:
         return {volume["persistentVolumeClaim"]["claimName"] for volume in self.spec.get("volumes") or () if "persistentVolumeClaim" in volume}
 
+    @property
+    def has_own_probe(self) -> bool:
+        """Whether its program must answer a probe to become ready. ``tcpSocket``, the default, only finds a port."""
+        program = self.spec["containers"][0]
+        probes = [program[name] for name in ("startupProbe", "readinessProbe") if name in program]
+        return any("tcpSocket" not in probe for probe in probes)
+
     def hosts(self, short: bool) -> list[str]:
         """Return the names by which pods call it. ``short``: also the one for pods of its own namespace."""
         full = f"{self.name}.{self.namespace}"

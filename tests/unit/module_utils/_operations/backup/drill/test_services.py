@@ -9,19 +9,22 @@ import json
 import os
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, split_api_version
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN, DEPLOYMENT, split_api_version
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import needs
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill import sandbox, services, twins
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.task import searched
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.outcome import Outcome
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.drill.task import Drill, searched
 from support import kube_api
 from support.pod_security import violations
 from support.score import GOLDEN
@@ -83,6 +86,38 @@ def test_a_twin_refers_to_nothing_live(api, client, golden):
         assert json.dumps(each.spec) == before
     migrating = [first for each in released.services for first in each.spec["initContainers"] if first["name"] == "slipway-migrate"]
     assert len(migrating) == sum(each["kind"] == "Job" for each in manifests)
+
+
+def deploy(api, name, process="", **probes):
+    """Put the web process of a service into the cluster, or a further process."""
+    own = {labels.MANAGED: "slipway", labels.NAME: name, labels.COMPONENT: "process" if process else "service"}
+    own |= {labels.PROCESS: process} if process else {}
+    pod = {"metadata": {"labels": own}, "spec": {"containers": [{"name": "main", "image": name, **probes}]}}
+    spec = {"selector": {"matchLabels": own}, "template": pod}
+    manifest = DEPLOYMENT.manifest(name + process, labels=own, spec=spec)
+    api.put(DEPLOYMENT.path("hello", name + process), manifest)
+
+
+def test_a_start_names_only_the_gaps_of_its_own_service(api, client):
+    asks, connects = {"httpGet": {"path": "/", "port": 80}}, {"tcpSocket": {"port": 80}}
+    probes = {
+        "asked": {"readinessProbe": asks},
+        "asked-first": {"readinessProbe": connects, "startupProbe": {"exec": {"command": ["check"]}}},
+        "busy": {"readinessProbe": asks},
+        "listening": {"readinessProbe": connects, "startupProbe": connects},
+        "portless": {},
+    }
+    for name, own in probes.items():
+        deploy(api, name, **own)
+    deploy(api, "busy", "mailer")
+    outcome = Outcome("dev", "environment", Clock(), NOW)
+    box = SimpleNamespace(client=client, put=None, run=lambda *_: [])
+    Drill(None, box, outcome, {})._start(services.read(client, "hello", probes, ()), {}, FENCE, 60)
+    assert outcome.passed
+    assert outcome.gaps() == [
+        "the start of workers [service busy]",
+        "whether a program without a readinessProbe works [service listening, service portless]",
+    ]
 
 
 def test_called_services_start_too_unless_they_are_left_out():
