@@ -44,6 +44,12 @@ def test_each_service_with_an_address_gets_its_command():
     assert environment.of("slipway.closing.requests") == {name: f"curl --cacert '/my ca.crt' https://{name}.localhost/" for name in "ab"}
 
 
+def test_the_last_lines_promise_nothing_that_depends_on_the_service():
+    environment = Environment("local", slipway_services=[{"source": "services/shop"}])
+    last_step = environment.of("slipway.closing.next_steps")[-1]
+    assert last_step == "change a line in services/shop and run it again to roll out a new version"
+
+
 @pytest.mark.parametrize(("role", "builds"), [("ingress", "local.yml"), ("postgres", "images.yml"), ("redis", "local.yml")])
 def test_the_background_builds_the_images_that_the_role_asks_for(role, builds):
     def asked(file):

@@ -82,7 +82,7 @@ def _next_steps(environment: Environment, command: Command, cli_prefix: str) -> 
         *_password(environment, cli_prefix),
         f"{command('verify')}  # collect evidence that all of this works",
         *([] if environment.tree else [f"{command('rollback')}  # return to the previous release"]),
-        *(f"change a line in {source} and run it again: the new version rolls out under load without a failed request" for source in sources[:1]),
+        *(f"change a line in {source} and run it again to roll out a new version" for source in sources[:1]),
     ]
 
 
