@@ -17,12 +17,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 
 
 @contextmanager
-def front(port: int, folder: Path, name: str = "localhost", clients: Path | None = None) -> Iterator[tuple[str, Path]]:
+def front(
+    port: int,
+    folder: Path,
+    name: str = "localhost",
+    clients: Path | None = None,
+    also: tuple[str, ...] = (),
+) -> Iterator[tuple[str, Path]]:
     """Host and certificate authority of a TLS server that hands everything on to ``port`` on 127.0.0.1, while the block lasts.
 
-    ``clients``: the authority of the client certificate that it requires.
+    ``clients``: the authority of the client certificate that it requires. ``also``: its further names.
     """
-    made = ensure(Request(folder, (Leaf("front", (name,), ("127.0.0.1",), 1),), "test", 2, permitted=()))
+    made = ensure(Request(folder, (Leaf("front", (name, *also), ("127.0.0.1",), 1),), "test", 2, permitted=()))
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(folder / "front.crt", folder / "front.key")
     if clients:
