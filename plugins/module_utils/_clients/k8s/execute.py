@@ -55,9 +55,18 @@ class Execute(Protocol):
 
 def connect(kubeconfig: Path, sleep: Callable[[float], None] = time.sleep) -> Execute:
     """Return a function that runs programs in pods of the cluster in the kubeconfig's current context."""
+    _require_websocket()
+    return _Execute(read(kubeconfig), sleep)
+
+
+def with_access(access: Access) -> Execute:
+    """Return such a function for a client's access. A missing package is the error of its first call."""
+    return _Execute(access, time.sleep)
+
+
+def _require_websocket() -> None:
     if _MISSING is not None:
         raise Missing(f"the Python package {_MISSING.name} is missing; install it with: pip install kubernetes", package=_MISSING.name)
-    return _Execute(read(kubeconfig), sleep)
 
 
 class _Execute:
@@ -78,9 +87,8 @@ class _Execute:
     def _run(self, target: Target, argv: Sequence[str], timeout: float, stdin: bytes) -> str:
         deadline = time.monotonic() + timeout
         what = f"{argv[0]} in {target}"
-        streams = [("stdout", "1"), ("stderr", "1"), *([("stdin", "1")] if stdin else [])]
-        query = urlencode([("container", target.container), *streams, *(("command", word) for word in argv)])
-        socket = open_stream(self._access, f"/api/v1/namespaces/{quote(target.namespace)}/pods/{quote(target.pod)}/exec?{query}", what, timeout)
+        streams = ("stdout", "stderr", "stdin") if stdin else ("stdout", "stderr")
+        socket = open_stream(self._access, path_of(target, argv, streams), what, timeout)
         try:
             if stdin:
                 socket.send_binary(bytes([_STDIN]) + stdin)
@@ -93,8 +101,16 @@ class _Execute:
             socket.close()
 
 
+def path_of(target: Target, argv: Sequence[str], streams: Sequence[str]) -> str:
+    """Return the path of the request that starts a program with these of its standard streams."""
+    opened = [(stream, "1") for stream in streams]
+    query = urlencode([("container", target.container), *opened, *(("command", word) for word in argv)])
+    return f"/api/v1/namespaces/{quote(target.namespace)}/pods/{quote(target.pod)}/exec?{query}"
+
+
 def open_stream(access: Access, path: str, what: str, timeout: float, protocols: Sequence[str] = (_V5, V4)) -> Any:
     """Return a WebSocket to a subresource of a pod."""
+    _require_websocket()
     headers = [f"{name}: {value}" for name, value in access.headers().items()]
     options = {"context": access.tls, **({"server_hostname": access.server_name} if access.server_name else {})} if access.tls else {}
     url = access.host.replace("http", "ws", 1) + path

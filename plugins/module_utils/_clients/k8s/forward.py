@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Connect to a Service from outside its cluster (``pods/portforward`` over WebSocket).
+"""Connect to a Service or a pod from outside its cluster (``pods/portforward`` and ``pods/exec`` over WebSocket).
 
 The API server's proxy would be simpler, but it removes the header Authorization, and network policies may keep it out.
 """
@@ -12,6 +12,7 @@ import select
 import socket
 import ssl
 import threading
+from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -22,9 +23,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labe
 
 if TYPE_CHECKING:  # the daily commands start without the client
     from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
 
 _NAME = re.compile(r"([a-z0-9-]+)\.([a-z0-9-]+)\.svc(?:\.cluster\.local)?")
 _DATA = b"\0"  # the channel; the next one has errors
+_OUTPUT = b"\1"  # that of a program, whose input is _DATA
 _SECONDS = 10.0
 
 
@@ -43,13 +46,41 @@ def service_of(url: str) -> Service | None:
 
 def connect(client: Client, service: Service) -> socket.socket:
     """Return a socket that leads to a ready pod of the Service. The tunnel ends when the socket is closed."""
+    return to_pod(client, service.namespace, *_endpoint(client, service))
+
+
+def to_pod(client: Client, namespace: str, pod: str, port: int) -> socket.socket:
+    """Return a socket that leads to a port on the loopback address of a pod."""
     from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 
-    pod, port = _endpoint(client, service)
-    path = f"/api/v1/namespaces/{service.namespace}/pods/{pod}/portforward?ports={port}"
-    stream = execute.open_stream(client.access, path, f"forwarding a port of {service.namespace}/{pod}", _SECONDS, [execute.V4])
+    announced: set[bytes] = set()
+
+    def payload(channel: bytes, data: bytes) -> bytes | None:
+        if channel not in announced:  # the first message of a channel repeats the port
+            announced.add(channel)
+            return b""
+        return data if channel == _DATA else None
+
+    path = f"/api/v1/namespaces/{namespace}/pods/{pod}/portforward?ports={port}"
+    stream = execute.open_stream(client.access, path, f"forwarding a port of {namespace}/{pod}", _SECONDS, [execute.V4])
+    return _socket(stream, payload)
+
+
+def to_program(client: Client, target: Target, argv: Sequence[str]) -> socket.socket:
+    """Return a socket that leads to the input and the output of a new program in a container."""
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
+
+    def payload(channel: bytes, data: bytes) -> bytes | None:
+        return data if channel == _OUTPUT or not data else None
+
+    path = execute.path_of(target, argv, ("stdin", "stdout"))
+    stream = execute.open_stream(client.access, path, f"{argv[0]} in {target}", _SECONDS, [execute.V4])
+    return _socket(stream, payload)
+
+
+def _socket(stream: Any, payload: Callable[[bytes, bytes], bytes | None]) -> socket.socket:
     ours, theirs = socket.socketpair()
-    threading.Thread(target=_relay, args=(stream, theirs), daemon=True).start()
+    threading.Thread(target=_relay, args=(stream, theirs, payload), daemon=True).start()
     return ours
 
 
@@ -73,9 +104,11 @@ def _endpoint(client: Client, service: Service) -> tuple[str, int]:
     return min(ready)
 
 
-def _relay(stream: Any, local: socket.socket) -> None:
-    """Copy in both directions until a side ends. The reader of the socket reports an early end."""
-    announced: set[bytes] = set()
+def _relay(stream: Any, local: socket.socket, payload: Callable[[bytes, bytes], bytes | None]) -> None:
+    """Copy in both directions until a side ends. The reader of the socket reports an early end.
+
+    ``payload(channel, data)`` returns the bytes of a message for the socket, or None for the end.
+    """
     with closing(local), suppress(Exception):
         while True:
             buffered = isinstance(stream.sock, ssl.SSLSocket) and stream.sock.pending()
@@ -85,8 +118,8 @@ def _relay(stream: Any, local: socket.socket) -> None:
                 stream.send_binary(_DATA + sent)
                 continue
             frame = stream.recv()
-            if not frame or (frame[:1] in announced and frame[:1] != _DATA):
+            received = payload(frame[:1], frame[1:]) if frame else None
+            if received is None:
                 break
-            local.sendall(frame[1:] if frame[:1] in announced else b"")  # the first message of a channel repeats the port
-            announced.add(frame[:1])
+            local.sendall(received)
     stream.shutdown()

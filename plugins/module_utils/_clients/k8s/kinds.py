@@ -132,6 +132,7 @@ VOLUME = BY_NAME["PersistentVolume"]
 
 GATEWAY = Kind("gateway.networking.k8s.io", "v1", "Gateway", "gateways", True)
 HTTP_ROUTE = Kind("gateway.networking.k8s.io", "v1", "HTTPRoute", "httproutes", True)
+OPENSHIFT_ROUTE = Kind("route.openshift.io", "v1", "Route", "routes", True)
 KUSTOMIZATION = Kind("kustomize.toolkit.fluxcd.io", "v1", "Kustomization", "kustomizations", True)
 HELM_RELEASE = Kind("helm.toolkit.fluxcd.io", "v2", "HelmRelease", "helmreleases", True)
 FLUX_TREE = "slipway.platform/tree"

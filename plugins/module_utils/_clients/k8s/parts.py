@@ -48,6 +48,12 @@ def service_in(peer: Object) -> str:
     return "" if "namespaceSelector" in peer else str(((peer.get("podSelector") or {}).get("matchLabels") or {}).get(labels.NAME, ""))
 
 
+def callers(manifests: Iterable[Object], services: Container[str]) -> set[str]:
+    """Return the services that may call one of these."""
+    policies = [manifest for manifest in manifests if service_of(manifest) in services]
+    return {_caller(rule) for policy in policies for rule in _rules(policy)} - {""}
+
+
 def flags_of(service: str) -> str:
     return f"{service}/flags"
 

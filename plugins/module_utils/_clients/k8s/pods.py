@@ -26,6 +26,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot, latest, name_of, namespace_of, show, times
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, container_statuses
 
+START_SECONDS = 60.0
+"""The time that a program gets to start if no startup probe gives it another."""
 _KILLED = 128 + 9
 _NO_NODE = 8.0
 _NO_NEW_NODE = 60.0
@@ -72,12 +74,37 @@ def unschedulable(pod: Object) -> bool:
 
 def stuck(pod: Object) -> str:
     """Return why a pod that runs once will not start, or "". Unlike findings, this needs no events and no grace."""
-    for each in container_statuses(pod):
-        state = each["state"].get("waiting") or each["state"].get("terminated") or {}
-        if state.get("reason") in _STUCK or state.get("exitCode"):
-            return f"{each['name']}: {state.get('reason')} {state.get('message', '')}".strip()
-    status = pod["status"]
+    for container in container_statuses(pod):
+        if cause := container_stuck(container):
+            return f"{container['name']}: {cause}"
+    status = pod.get("status") or {}
     return (status.get("message") or "it ended") if status.get("phase") in ("Failed", "Succeeded") else ""
+
+
+def container_stuck(status: Object) -> str:
+    """Return why a container that runs once has failed or will not start, or ""."""
+    state = status["state"].get("waiting") or status["state"].get("terminated") or {}
+    if state.get("reason") in _STUCK or state.get("exitCode"):
+        return f"{state.get('reason')} {state.get('message', '')}".strip()
+    return ""
+
+
+def identity(pod: Object) -> str:
+    """Tell a pod from every other one, also from a later one with its name."""
+    return f"{pod['metadata']['name']}/{pod['metadata'].get('uid', '')}"
+
+
+def without_ended_helpers(pod: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Leave out the ephemeral containers that have ended or will not start: their entries stay in a pod."""
+    statuses = (pod.get("status") or {}).get("ephemeralContainerStatuses") or ()
+    started = [status for status in statuses if status.get("state")]
+    ended = {status["name"] for status in started if "terminated" in status["state"] or container_stuck(status)}
+    if not ended:
+        return pod
+    specs = [spec for spec in pod["spec"].get("ephemeralContainers") or () if spec["name"] not in ended]
+    running = [status for status in statuses if status["name"] not in ended]
+    spec = {**pod["spec"], "ephemeralContainers": specs}
+    return {**pod, "spec": spec, "status": {**pod["status"], "ephemeralContainerStatuses": running}}
 
 
 def ended_with_its_node(end: Mapping[str, Any]) -> bool:
@@ -221,7 +248,7 @@ def _probes(pod: Object, status: Object, spec: Object, events: Sequence[Object])
     elif spec.get("startupProbe") or "statuscode" in message:
         grace, name = 8.0, "readiness"  # the container responds, and reports that it is not ready
     else:
-        grace, name = 30.0, "readiness"  # a slow start and a broken one look the same
+        grace, name = START_SECONDS, "readiness"  # a slow start and a broken one look the same
     if message.startswith("Liveness"):
         return
     text = f"runs, but its {name} probe fails: {message.partition('failed: ')[2] or message}"

@@ -51,6 +51,7 @@ def report(host: str, pending: Sequence[tuple[str, Verdict]], worst: Finding | N
     facts: dict[str, Any] = {"host": host, "waiting": [{"object": name, "reason": v.reason} for name, v in pending], "expired": expired}
     if worst:
         facts |= {"object": worst.object, "cause": worst.reason, "event": worst.event, "log": list(logs), "next_step": worst.next_step}
+        facts |= {"pod": worst.pod, "container": worst.container} if worst.pod else {}
     return NotReady("\n".join(lines), **facts)
 
 

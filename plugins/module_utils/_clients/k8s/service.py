@@ -70,11 +70,16 @@ class Subject:
         return container
 
     @property
-    def target(self) -> Target:
-        """The service's container in a ready pod. Raise ``NotReady``."""
+    def pod(self) -> Object:
+        """A ready pod. Raise ``NotReady``."""
         if not self.pods or not is_ready(self.pods[0]):
             raise NotReady(f"service {self.namespace}/{self.service} has no ready pod")
-        return Target(self.namespace, self.pods[0]["metadata"]["name"], self.container["name"])
+        return self.pods[0]
+
+    @property
+    def target(self) -> Target:
+        """The service's container in a ready pod. Raise ``NotReady``."""
+        return Target(self.namespace, self.pod["metadata"]["name"], self.container["name"])
 
     @property
     def images(self) -> tuple[str, ...]:

@@ -22,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME, is_synced
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import without_ended_helpers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 
 YES, NO, UNKNOWN = "yes", "no", "unknown"
@@ -142,7 +143,7 @@ def _pod(pod: Mapping[str, Any], records: Mapping[str, Intended]) -> PodVerdict:
     metadata = pod["metadata"]
     service = service_of(pod)
     record = records.get(service)
-    containers = tuple(_container(found, record) for found in _containers(pod))
+    containers = tuple(_container(found, record) for found in _containers(without_ended_helpers(pod)))
     worst = next((c for verdict in (NO, UNKNOWN) for c in containers if c.verdict == verdict), None)
     if is_synced(pod):
         verdict, reason = NO, NOT_RELEASED

@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, listing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import without_ended_helpers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
 
 _KINDS = (kinds.POD, kinds.DEPLOYMENT, kinds.STATEFUL_SET, kinds.DAEMON_SET, kinds.CRON_JOB)
@@ -49,7 +50,7 @@ def targets(objects: Iterable[tuple[str, Object]]) -> list[Target]:
     """Return each image once. ``objects``: pods and workloads with their kinds. A tag stands for the digests that its pods run, if it has any."""
     users: dict[str, dict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
     for kind, each in objects:
-        for name, running in _images(each | {"kind": kind}):
+        for name, running in _images({**without_ended_helpers(each), "kind": kind}):
             users[name][running].add(_user(kind, each))
     found: dict[tuple[str, Reference | None, str], set[str]] = defaultdict(set)
     for name, by_id in users.items():

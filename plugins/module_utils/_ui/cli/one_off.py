@@ -54,7 +54,7 @@ class Plan:
 def tools_image(kubectl: Kubectl, namespace: str) -> str:
     """Return the image of PostgreSQL's server or client: it has BusyBox, and every environment has it in its registry."""
     try:
-        found = kubectl.items("pods", f"{labels.NAME} in (postgres,postgres-client)", namespace)
+        found = kubectl.items("pods", labels.WITH_BUSYBOX, namespace)
     except CommandFailed as error:
         if not (is_forbidden(error) and (image := _published_image(kubectl, error))):
             raise
