@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.table import cut
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object, pod_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.sent import Pair
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
@@ -42,9 +43,16 @@ def rows(plan: Plan, pairs: Sequence[Pair]) -> list[tuple[str, str]]:
         ("secrets", some(_secrets(pairs), "; ")),
         ("migration", some(list(_migrations(migrations, ended)), "; ") or "none"),
         ("hosts", _hosts(pairs) or "no change"),
+        ("not asked", some(list(_switched_off(pairs)), "; ")),
         *_objects(plan, pairs, {*_variable_maps(sides), *map(_label, migrations)}, maps),
     ]
     return [(label, text) for label, text in found if text]
+
+
+def _switched_off(pairs: Sequence[Pair]) -> Iterator[str]:
+    for name, deployment in parts.deployments(pair.new for pair in pairs if pair.new).items():
+        for route in requests.switched_off(deployment):
+            yield f"{route}: score.yaml of {name} switches the request off"
 
 
 def _objects(plan: Plan, pairs: Sequence[Pair], told: Collection[str], maps: Iterable[str]) -> list[tuple[str, str]]:

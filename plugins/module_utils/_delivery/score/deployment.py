@@ -8,10 +8,11 @@ from collections.abc import Mapping
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, login, pod
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import H2C, LOGIN_PORT_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import asked, configuration, login, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest, digest
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT, LOGIN_PORT_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT
 
 # Detects pods that crash right after their first response. No more time is needed: the old pod serves until the gateway knows the new one (leave_seconds).
 MIN_READY_SECONDS = 1
@@ -27,7 +28,7 @@ def service_account(context: Context) -> Manifest:
 
 def deployment(context: Context, configurations: Mapping[str, Configuration]) -> Manifest:
     """Create the Deployment. Old pods stay until their successors are ready, unless a volume that only one pod can use forbids it."""
-    metadata = context.metadata(context.name, annotations=context.workload.annotations)
+    metadata = context.metadata(context.name, annotations={**context.workload.annotations, **asked.annotation(context)})
     rolling: Manifest = {"type": "RollingUpdate", "rollingUpdate": {"maxSurge": _surge(context), "maxUnavailable": 0}}
     return {
         "apiVersion": "apps/v1",
@@ -85,7 +86,7 @@ def service(context: Context) -> Manifest | None:
         return None
     ports = [
         {"name": port.name, "port": port.number, "protocol": port.protocol, "targetPort": port.target}
-        | ({"appProtocol": "kubernetes.io/h2c"} if context.speaks_grpc(port) else {})
+        | ({"appProtocol": H2C} if context.speaks_grpc(port) else {})
         for port in context.workload.ports
     ]
     if login.guard(context):

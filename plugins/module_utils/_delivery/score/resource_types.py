@@ -61,6 +61,7 @@ _EXTENSIONS: Schema = {
     "x-expected": "a list of extensions, for example [pg_trgm, vector]",
 }
 AUTOSCALER = "horizontal-pod-autoscaler"
+_ASKED = "the path that releases and verifications ask, such as /health, or false"
 _PORT: Schema = {"type": ["integer", "string"], "x-expected": "the number or the name of a port"}
 
 TYPES: dict[str, ResourceType] = {
@@ -95,6 +96,11 @@ TYPES: dict[str, ResourceType] = {
                     "protocol": {"enum": ["http", "grpc"], "x-expected": "http, which also carries WebSocket, or grpc"},
                     "timeoutSeconds": {"type": "integer", "minimum": 1, "maximum": 3600, "x-expected": "a whole number from 1 to 3600"},
                     "bodyLimit": text("a size, for example 100Mi", pattern=r"^[1-9]\d{0,5}(K|M|G|Ki|Mi|Gi)$"),
+                    "verify": {
+                        "if": {"type": "string"},
+                        "then": text(_ASKED, pattern="^/"),
+                        "else": {"enum": [False], "x-expected": _ASKED},
+                    },
                 },
                 ("host", "port"),
             ),

@@ -26,10 +26,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.refe
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import sql
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import LOGIN_PORT_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import env_file, flags, outside, own_secrets, quantity, reading, references
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import PlaceholderError, parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import AUTOSCALER, TYPES
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import BUILT_IMAGE, LOGIN, LOGIN_PORT, LOGIN_PORT_NAME, PINNED
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import BUILT_IMAGE, LOGIN, LOGIN_PORT, PINNED
 
 BINDING_ROOT = "/bindings"
 BINDING_VARIABLE = "SERVICE_BINDING_ROOT"

@@ -18,7 +18,6 @@ PINNED = re.compile(r"[^@\s]+@sha256:[0-9a-f]{64}")
 """A reference by digest."""
 LOGIN, LOGIN_PORT = "login", 4180
 """The container of the proxy that guards a service's routes, which is also the resource that stands for its secrets, and its port."""
-LOGIN_PORT_NAME = "slipway-login"
 
 
 @dataclass(frozen=True)

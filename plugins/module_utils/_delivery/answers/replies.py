@@ -1,0 +1,148 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send a request to the address of a service, or straight to one of its pods."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Callable
+from contextlib import closing
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import endpoint, h2c
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, REQUEST_SECONDS, HttpEndpoint, Response, Unconnected
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+
+Tunnel = Callable[[], socket.socket]
+
+_OF_GATEWAYS = (421, 429, 502, 503, 504)
+# Traefik's page is also that of every Go program. Envoy's is empty.
+_NO_ROUTE_PAGES = (b"", b"404 page not found\n")
+_NO_ROUTE_SERVERS = ("awselb", "nginx", "openresty")
+# DEADLINE_EXCEEDED, INTERNAL and DATA_LOSS. Each other code says that the server works, if only to refuse the call.
+_FAILED_CALLS = ("4", "13", "15")
+_NOT_SERVING = bytes.fromhex("00000000020802")  # grpc.health.v1.HealthCheckResponse
+
+
+@dataclass(frozen=True)
+class Reply:
+    """``status`` is 0 without a response, and ``problem`` then says why. ``sent``: False if nobody could be asked.
+
+    ``doubtful``: gateways give such a response by themselves. ``has_text``: the body has the expected text.
+    ``of_grpc``: the status stands for what a gRPC server has said.
+    """
+
+    status: int = 0
+    problem: str = ""
+    sent: bool = True
+    doubtful: bool = False
+    has_text: bool = True
+    of_grpc: bool = False
+
+    @property
+    def is_silence(self) -> bool:
+        return self.sent and not self.status
+
+
+def unsent(problem: str) -> Reply:
+    return Reply(problem=problem, sent=False)
+
+
+class Address:
+    """The way of the service's users."""
+
+    def __init__(self, request: Request, ca_file: Path | None, ca: str = "") -> None:
+        self._request, self._ca_file, self._ca = request, ca_file, ca
+        self._endpoint: HttpEndpoint | None = None
+        self._unreached = None if request.https_port else unsent("its gateway is unknown")
+
+    def ask(self) -> Reply:
+        """Try an address that this machine can't reach only once, because each try may take seconds."""
+        reply = self._unreached or self._send()
+        self._unreached = None if reply.sent else reply
+        return reply
+
+    def _send(self) -> Reply:
+        try:
+            self._endpoint = self._endpoint or HttpEndpoint(self._request.url, self._ca_file, self._ca)
+        except OSError as error:
+            return unsent(f"its CA can't be read: {error.strerror or error}")
+        return _over_http(self._endpoint, self._request, {})
+
+
+def of_pod(request: Request, tunnel: Tunnel) -> Reply:
+    """Ask as the gateway would. A program that forces HTTPS needs its headers, or it answers with a redirect."""
+    try:
+        if request.grpc:
+            return _over_h2c(request, tunnel)
+        forwarded = {
+            "X-Forwarded-Proto": "https",
+            "X-Forwarded-Host": request.authority,
+            "X-Forwarded-For": "127.0.0.1",
+        }
+        return _over_http(HttpEndpoint(f"http://{request.host}", None, tunnel=tunnel), request, forwarded)
+    except LeaseLost:
+        raise
+    except SlipwayError as error:
+        return unsent(error.message)
+
+
+def _over_http(site: HttpEndpoint, request: Request, headers: dict[str, str]) -> Reply:
+    def most(status: int) -> int:
+        return MIB if request.contains else int(status == 404 or request.grpc)
+
+    path, body = request.target, None
+    headers = {"Host": request.authority, "Accept": "*/*", **headers}
+    if request.grpc:
+        path, body, headers = _health_path(request), endpoint.EMPTY_MESSAGE, headers | endpoint.CALL
+    try:
+        response = site.look(path, headers, body, most)
+    except Unconnected as error:
+        return unsent(str(error))
+    except FAILURES as error:
+        return _silence(error)
+    return _of_call(response) if request.grpc else _of_page(response, request)
+
+
+def _over_h2c(request: Request, tunnel: Tunnel) -> Reply:
+    try:
+        with closing(tunnel()) as connection:
+            connection.settimeout(REQUEST_SECONDS)
+            messages = h2c.call(connection, request.authority, _health_path(request))
+    except OSError as error:
+        return _silence(error)
+    return Reply(503 if messages == _NOT_SERVING else 200, of_grpc=True)
+
+
+def _health_path(request: Request) -> str:
+    return request.target.rstrip("/") + endpoint.HEALTH
+
+
+def _silence(error: Exception) -> Reply:
+    if isinstance(error, TimeoutError):
+        return Reply(problem=f"no response within {REQUEST_SECONDS:.0f} s")
+    if isinstance(error, ConnectionError):
+        return Reply(problem="the connection is refused or closed")
+    return Reply(problem="the response is not HTTP")
+
+
+def _of_page(response: Response, request: Request) -> Reply:
+    is_of_gateway = response.headers.get("server", "").startswith(_NO_ROUTE_SERVERS)
+    has_no_route = response.status == 404 and (response.body in _NO_ROUTE_PAGES or is_of_gateway)
+    has_text = request.contains in response.body.decode(errors="replace")
+    return Reply(response.status, doubtful=has_no_route or response.status in _OF_GATEWAYS, has_text=has_text)
+
+
+def _of_call(response: Response) -> Reply:
+    """Translate the answer to a gRPC call into a status of HTTP."""
+    code = response.headers.get("grpc-status")
+    if code == endpoint.UNAVAILABLE:  # Envoy's answer if no pod answers
+        return Reply(503, doubtful=True)
+    if code in _FAILED_CALLS:
+        return Reply(500, of_grpc=True)
+    if response.body == _NOT_SERVING:
+        return Reply(503, of_grpc=True)
+    return Reply(response.status, doubtful=response.status != 200, of_grpc=response.status == 200)
