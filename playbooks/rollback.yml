@@ -22,6 +22,9 @@
       name: "{{ slipway_namespace }}"
       namespace: "{{ slipway_namespace }}"
       revision: "{{ __slipway_revision }}"
+      ask:
+        gateway: "{{ ingress_result | default({}) }}"
+        tools: "{{ slipway.tools }}"
       author: "{{ requester | default(__slipway_user) }}"
       migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
   pre_tasks:

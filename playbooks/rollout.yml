@@ -32,6 +32,7 @@
             release_environment: "{{ slipway_environment }}"
             release_namespace: "{{ slipway_namespace }}"
             release_gateway: "{{ ingress_result }}"
+            release_tools: "{{ slipway.tools }}"
             release_aws_profile: "{{ slipway.aws.profile }}"
             release_monitoring: "{{ observability_result | default({}) }}"
             # The images may come from site.yml, which builds them outside of the folder for promoted ones.

@@ -35,6 +35,8 @@
         release_migrate_again: >-
           {{ ([migrate_again | default('')] | flatten | join(',')).split(',') | map('trim') | select | list }}
         release_migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
+        release_tools: "{{ slipway.tools }}"
+        release_undo: "{{ not rollback | default(false) | bool }}"
         release_scope: "{{ __slipway_scope }}"
         release_admission: "{{ slipway.admission }}"
         release_mesh: "{{ slipway.mesh.release }}"

@@ -53,6 +53,7 @@ options:
     version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.k8s_set
+  - slipway.platform.asking
   - slipway.platform.controller
 attributes:
   check_mode:
@@ -89,6 +90,14 @@ revision:
   description: Number of the revision that is now active; on failure the one that failed; in check mode the one that would become active.
   returned: always
   type: int
+answers:
+  description: >-
+    With O(ask), the C(service), C(url), C(status), C(verdict) and C(reason) of each request.
+    C(status) is 0 if none is known. C(remarkable) is true if the reason says more than the status.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.1.0
 restores:
   description: Number of the earlier revision whose manifests this one restored; 0 if they are new.
   returned: success

@@ -107,6 +107,7 @@ options:
 extends_documentation_fragment:
   - slipway.platform.signer.optional
   - slipway.platform.k8s_set
+  - slipway.platform.asking
   - slipway.platform.controller
 attributes:
   check_mode:
@@ -138,6 +139,14 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+answers:
+  description: >-
+    With O(ask), the C(service), C(url), C(status), C(verdict) and C(reason) of each request.
+    C(status) is 0 if none is known. C(remarkable) is true if the reason says more than the status.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 0.1.0
 waits:
   description: Whether the rollout continues with a later run.
   returned: success

@@ -33,6 +33,8 @@ release_admission: {}
 release_backups: {}
 release_migrate_again: []
 release_migrate_command: ""
+release_tools: ""
+release_undo: true
 release_signer: {}
 release_rollout_signer: {}
 release_registry: {}

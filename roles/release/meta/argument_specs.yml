@@ -196,6 +196,16 @@ argument_specs:
         type: str
         default: ""
         version_added: 0.1.0
+      release_tools:
+        description: Image with BusyBox, to ask a service from within its pod. Empty means that of Slipway's PostgreSQL in the cluster.
+        type: str
+        default: ""
+        version_added: 0.1.0
+      release_undo:
+        description: Whether to roll a release back that turns an answering service into a failing one.
+        type: bool
+        default: true
+        version_added: 0.1.0
       release_signer:
         description: >-
           Key that signs an attestation, attached to the digests of the services, that they were deployed here, as in

@@ -12,6 +12,7 @@
     author: "{{ release_author }}"
     migrate_again: "{{ release_migrate_again }}"
     migrate_command: "{{ release_migrate_command }}"
+    ask: "{{ __release_ask }}"
     way_back: "{{ __release_saved.way_back | default('') }}"
     strategies: "{{ (__release_rendered | default({})).strategies | default([]) }}"
     only: "{{ release_only }}"

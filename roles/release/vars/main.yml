@@ -12,6 +12,11 @@ __release_settings:
   shared_storage_class: "{{ release_shared_storage_class }}"
   pull_secret: "{{ __release_pull_secret if release_pull_secret_file else '' }}"
 
+__release_ask:
+  gateway: "{{ release_gateway }}"
+  tools: "{{ release_tools }}"
+  undo: "{{ release_undo }}"
+
 __release_variables: "{{ release_services | map(attribute='variables', default={}) | map('dict2items') | flatten }}"
 __release_outputs: "{{ release_resources | map(attribute='outputs', default={}) | select | map('dict2items') | flatten | map(attribute='value') }}"
 __release_vaulted: "{{ __release_variables | selectattr('value', 'ansible.builtin.vault_encrypted') | map(attribute='key') | list }}"

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, NotFound, NotReady, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
@@ -18,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover, migrating, provided, served
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover, guard, migrating, provided, served
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 
@@ -31,7 +32,7 @@ class Request:
     """``apply`` contains the set. ``secrets`` are delivered separately and never stored in the history.
 
     ``revision``: empty to release these manifests; ``previous`` or a number to go back, and then the set's manifests are ignored.
-    ``forcing``: the command that runs a migration which the release leaves out.
+    ``forcing``: the command that runs a migration which the release leaves out. ``asking``: None to ask no service.
     """
 
     apply: plan.Request
@@ -39,18 +40,30 @@ class Request:
     revision: str = ""
     author: str = ""
     forcing: str = migrating.COMMAND
+    asking: guard.Settings | None = None
 
 
 @dataclass(frozen=True)
 class Result(engine.Result):
     """``revision``: the one that serves now (or would, in check mode). ``restores``: the revision whose manifests it restored, 0 if none.
 
-    ``summary``: the last lines of a rollback, or of a look at rollouts.
+    ``summary``: the last lines of a rollback, or of a look at rollouts. ``answers``: those of each address.
     """
 
     revision: int = 0
     restores: int = 0
     summary: list[str] = field(default_factory=list)
+    answers: list[dict[str, Any]] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class _Served:
+    """``number``: the revision that serves. ``fresh``: it is a new one."""
+
+    applied: engine.Result
+    number: int
+    fresh: bool
+    heard: guard.Heard = field(default_factory=guard.Heard)
 
 
 @dataclass(frozen=True)
@@ -81,7 +94,8 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
     made = not wanted.check and engine.ensure_namespace(client, wanted)
     delivered = deliver(client, request, progress)
     migrating.prepare(client, wanted, request.forcing, progress)
-    done, number, fresh = _serve(client, replace(request, apply=wanted), revisions, back, beside or Beside(), progress)
+    outcome = _serve(client, replace(request, apply=wanted), revisions, back, beside or Beside(), progress)
+    done, number, fresh, heard = outcome.applied, outcome.number, outcome.fresh, outcome.heard
     if fresh and not wanted.check and any(entry["action"] == "kept" for entry in delivered.objects):  # the revision that needed a Secret may be too old now
         delivered = cutover.joined(delivered, deliver(client, request, progress))
     seconds = round(client.clock() - started, 2)
@@ -93,8 +107,9 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
         diff=[*delivered.diff, *done.diff],
         revision=number,
         restores=back.origin if back and fresh else 0,
-        summary=_summary(wanted, revisions, back, number, seconds) if back else [],
-        warnings=[*_warnings(revisions, back), *done.warnings],
+        summary=[*_summary(wanted, revisions, back, number, seconds), *heard.lines] if back else [],
+        warnings=[*_warnings(revisions, back), *done.warnings, *heard.warnings],
+        answers=heard.answers,
     )
 
 
@@ -118,9 +133,14 @@ def _summary(request: plan.Request, past: Sequence[Revision], back: Revision, nu
 
 
 def _serve(
-    client: Client, request: Request, revisions: Sequence[Revision], back: Revision | None, beside: Beside, progress: Progress
-) -> tuple[engine.Result, int, bool]:
-    """Apply the manifests. Return the result, the revision that serves, and whether that is a new one."""
+    client: Client,
+    request: Request,
+    revisions: Sequence[Revision],
+    back: Revision | None,
+    beside: Beside,
+    progress: Progress,
+) -> _Served:
+    """Apply the manifests, and ask the services."""
     wanted, now = request.apply, history.current(revisions)
     place, spared = (client, wanted.namespace, wanted.name), {r.number for r in beside.rollouts}
     before, changes = history.standing(revisions, beside.rollouts), history.changes_to(revisions, wanted.manifests, beside.rollouts)
@@ -129,7 +149,10 @@ def _serve(
     applied = replace(wanted, manifests=tuple(beside.admit(revisions, beside.rollouts, changes, runnable(wanted.manifests, back))), change=change)
     number = now.number if now else max((r.number for r in revisions), default=0)
     if wanted.check:
-        return cutover.apply(client, applied, progress), history.next_number(revisions) if fresh else number, fresh
+        number = history.next_number(revisions) if fresh else number
+        return _Served(cutover.apply(client, applied, progress), number, fresh)
+    asking = replace(request.asking, undo=False) if request.asking and back else request.asking
+    asked = guard.Guard(client, wanted.namespace, asking, progress)
     if not fresh:
         # A rollout ends only after its users have returned. Until then, a repeated rollback means the same revision.
         history.interrupt(*place, revisions, {r.number for r in history.rollouts(revisions)})
@@ -137,17 +160,33 @@ def _serve(
         history.interrupt(*place, history.rollouts(revisions), spared, f"revision {number} was released again during the rollout")
         if now and not back and not beside.rollouts:
             history.adopt(*place, now, wanted.manifests)
-        return done, number, False
+        return _Served(done, number, False, asked.judge(wanted.manifests, changes, {}))
+    baseline = asked.baseline(before, changes, history.interrupted_parts(revisions))
     restores, author = back.origin if back else 0, request.author
     revision = history.begin(*place, revisions, wanted.manifests, restores, "", author, beside.rollouts, back)
     applied = replace(applied, change=replace(change, confirm=partial(history.confirm, *place, revision)))
     try:
         added = cutover.add(client, applied, progress)
+        heard = asked.judge(wanted.manifests, changes, baseline)
     except _FAILURES as error:
-        raise _put_back(client, applied, revision, beside, error, progress) from None
+        raise _put_back(client, applied, revision, beside, asked.explained(error), progress) from None
+    return _finish(client, wanted, revision, added, heard, progress)
+
+
+def _finish(
+    client: Client,
+    wanted: plan.Request,
+    revision: Revision,
+    added: cutover.Added,
+    heard: guard.Heard,
+    progress: Progress,
+) -> _Served:
+    """Record that a revision serves, and remove what only the one before needed."""
+    place = (client, wanted.namespace, wanted.name)
     history.confirm(*place, revision)
     number = history.finish(*place, revision)
-    return cutover.remove(client, added, progress, lambda: history.read(*place)[-1].number > number), number, True
+    done = cutover.remove(client, added, progress, lambda: history.read(*place)[-1].number > number)
+    return _Served(done, number, True, heard)
 
 
 @contextmanager

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, load, plain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.plan import Request
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.secret_files import read_secrets
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import migrating, provided, running
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import guard, migrating, provided, running
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
 
 
@@ -61,7 +61,8 @@ def release_request(params: Mapping[str, Any], check: bool) -> releases.Request:
     request = replace(request, again=frozenset(map(str, params.get("migrate_again") or ())))
     migrating.refuse_unknown(request.again, request.manifests)
     forcing = params.get("migrate_command") or migrating.COMMAND
-    return releases.Request(request, tuple(secrets), params.get("revision") or "", params.get("author") or "", forcing)
+    revision, author = params.get("revision") or "", params.get("author") or ""
+    return releases.Request(request, tuple(secrets), revision, author, forcing, guard.Settings.of(params.get("ask")))
 
 
 apply_task, release_task = k8s_apply, release  # older names, which programs outside the collection import

@@ -8,8 +8,8 @@ The cluster keeps the state, and every step can be repeated, so a run may end at
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack, suppress
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -26,9 +26,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.serv
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import Refusals, gaining
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import cutover
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.guard import Guard, Heard
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.release import runnable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import measure, migration, others, smoke, sticky
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import NEXT, SERVICE, Share, image_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import NEXT, SERVICE, Share, image_of, name_beside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.counts import SLOW
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.judge import BAD, GOOD, HOLD, SUSPECT, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.records import Records
@@ -57,7 +58,7 @@ class World:
 
     ``now``: the time in seconds since the epoch. ``say`` shows a line of progress. ``load`` sends requests to a service during a block.
     ``routed``: seconds until the gateway or load balancer follows a route that it has accepted. ``refusals`` asks whether images are rejected.
-    ``cookie``: who keeps a user with one version, as in ``Share``.
+    ``cookie``: who keeps a user with one version, as in ``Share``. ``guard`` asks the services.
     """
 
     cluster: Cluster
@@ -71,6 +72,7 @@ class World:
     routed: float
     refusals: Callable[[Iterable[str]], Refusals] = lambda _images: Refusals()
     cookie: str = sticky.GATEWAY
+    guard: Guard | None = None
 
 
 @dataclass(frozen=True)
@@ -86,6 +88,7 @@ class Outcome:
     tests: list[dict[str, Any]] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
     verdicts: list[dict[str, str]] = field(default_factory=list)
+    answers: list[dict[str, Any]] = field(default_factory=list)
 
 
 class Rollout:
@@ -97,6 +100,7 @@ class Rollout:
     def __init__(self, world: World, request: plan.Request, shared: Shared) -> None:
         self._world, self._request, self._shared = world, request, shared
         self._client = world.cluster.client
+        self._asking = world.guard or Guard(self._client, request.namespace, None, world.say)
         self._number = shared.new.number
         self._applied: list[engine.Result] = []
         self._reasons: dict[str, str] = {}
@@ -276,6 +280,9 @@ class Rollout:
             self._shared.store(replace(self._state.completed(), fault=text, rejected=(name,), locked_out=True))
             self._world.say(Passing(f"{text}; all users get release {self._number} now"))
             return True
+        if each.strategy.beside:
+            with self._rolling_back():
+                self._asking.judge_beside(self._new, name, name_beside(name), self._state.baseline)
         return self._move(name)
 
     def _move(self, name: str, unproven: bool = False) -> bool:
@@ -302,6 +309,7 @@ class Rollout:
         self._shared.store(replace(self._state, replaced=True))
         self._end()
         tests = [] if self._state.forced else self._passed()
+        heard = self._ask_services()
         self._record(tests)
         self._shared.confirm()
         self._shared.finish()
@@ -311,7 +319,22 @@ class Rollout:
         unproven = [name for name, each in self._state.services.items() if each.unproven]
         text = "all users got the new version without a verdict, because there were no requests or no metrics; it is not signed for rollout"
         verdicts = [{"service": name, **self._verdict_at_end(name, each)} for name, each in self._state.services.items()]
-        return Outcome(self._applied, tests=tests, warnings=[f"{name}: {text}" for name in unproven], verdicts=verdicts)
+        warnings = [*(f"{name}: {text}" for name in unproven), *heard.warnings]
+        return Outcome(self._applied, tests=tests, warnings=warnings, verdicts=verdicts, answers=heard.answers)
+
+    def _ask_services(self) -> Heard:
+        """Ask through the final routes. After a migration that broke the old version, there is no way back."""
+        baseline = {} if self._state.locked_out else self._state.baseline
+        with self._rolling_back():
+            return self._asking.judge(self._new, self._shared.parts, baseline)
+
+    @contextmanager
+    def _rolling_back(self) -> Iterator[None]:
+        """Roll back if a service stops answering. Its settings here may be the cause, so no image is rejected."""
+        try:
+            yield
+        except NotReady as error:
+            self._reject([], error.message, error.facts)
 
     def _verdict_at_end(self, name: str, each: Stage) -> dict[str, str]:
         if self._state.forced or each.unproven:
@@ -377,7 +400,8 @@ class Rollout:
         try:
             self._set(shares, wait=wait)
         except (NotReady, InvalidInput, Conflict, Denied) as error:  # after an outage of the API, the next run goes on instead
-            self._reject(measure.to_blame(error.facts, self._new, self._state.services), error.message, error.facts)
+            blamed = measure.to_blame(error.facts, self._new, self._state.services)
+            self._reject(blamed, self._asking.explained(error).message, error.facts)
 
     def _end(self) -> None:
         """Leave a single version. The pods beside it stay until the gateway sends them no more requests, also if another run has just changed the route."""

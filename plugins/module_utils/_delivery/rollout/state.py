@@ -11,6 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.guard import Baseline
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.judge import GOOD, SUSPECT, Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
 
@@ -113,7 +114,7 @@ class State:
     """``words``: the decisions of people, ``{word, by, at}``. ``replaced``: the old version has no pods any more.
 
     ``fault``: the reason why the new version is bad, and ``rejected``: the services whose images are to blame. All users return to the old version,
-    unless they are ``locked_out`` of it by the migration.
+    unless they are ``locked_out`` of it by the migration. ``baseline``: the services that answered at its begin.
     """
 
     services: Mapping[str, Stage]
@@ -123,6 +124,7 @@ class State:
     rejected: tuple[str, ...] = ()
     locked_out: bool = False
     replaced: bool = False
+    baseline: Baseline = field(default_factory=dict)
 
     @property
     def returns(self) -> bool:
@@ -150,7 +152,7 @@ class State:
         services = {name: _stage(each) for name, each in value["services"].items()}
         # Rollouts that an earlier release of Slipway began lack these.
         later = (tuple(value.get("rejected", ())), value.get("locked_out", False), value.get("replaced", False))
-        return cls(services, value["paused"], tuple(value["words"]), value["fault"], *later)
+        return cls(services, value["paused"], tuple(value["words"]), value["fault"], *later, value.get("baseline", {}))
 
     def moved(self, service: str, now: float, unproven: bool = False, cold: bool = True) -> State:
         """Return the state after the next step of a service began, or after its last one ended."""

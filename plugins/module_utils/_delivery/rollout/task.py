@@ -28,8 +28,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.serv
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.queries import GATEWAY
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import refusals
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import migrating
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import guard, migrating
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import release as releases
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.guard import Baseline
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.task import release_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import begin, others, queries, sticky
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.compose import changed_services, image_of
@@ -105,7 +106,7 @@ def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resu
     ways = [Rollout(world, request.apply, each) for each in shared]
     if check:
         return replace(_foretold(world, ways, shared, params["word"]), left=left)
-    first = Outcome([released], warnings=released.warnings) if released else Outcome([])
+    first = Outcome([released], warnings=released.warnings, answers=released.answers) if released else Outcome([])
     outcomes = _go_on(client, ways, shared, params)
     done = _result(client, [first, *outcomes], max(each.serving for each in shared), decided=bool(params["word"]))
     return replace(done, left=left)
@@ -195,6 +196,7 @@ def _release(world: World, request: releases.Request, revisions: Sequence[Revisi
     changes = parts.changed(before, wanted.manifests)
     numbers = [r.number for r in others.concerned(beside, params.get("only") or [], changes)]
     if state and delivered:
+        state = replace(state, baseline=_baseline(world, before, changes, revisions))
         migrating.prepare(client, wanted, request.forcing, world.say)
         if not world.cookie and any(each.compares and each.sticky for each in strategies):
             warnings.append(sticky.UNABLE)
@@ -205,6 +207,10 @@ def _release(world: World, request: releases.Request, revisions: Sequence[Revisi
         migrating.prepare(client, wanted, request.forcing, world.say)
         return _deliver(client, request, world.say), numbers
     return releases.release(client, request, world.say, _beside(beside)), numbers
+
+
+def _baseline(world: World, before: Sequence[Object], changes: frozenset[str], past: Sequence[Revision]) -> Baseline:
+    return world.guard.baseline(before, changes, history.interrupted_parts(past)) if world.guard else {}
 
 
 def _deliver(client: Client, request: releases.Request, progress: Progress) -> releases.Result:
@@ -250,7 +256,9 @@ def _world(client: Client, params: Mapping[str, Any], progress: Progress) -> Wor
     routed, cookie = (_BALANCER_SECONDS, sticky.balancer_api(client)) if isinstance(traffic, LoadBalancer) else (_GATEWAY_SECONDS, sticky.GATEWAY)
     routed = params.get("routed_seconds") or routed
     load, rejected = partial(_load, ca_file), partial(refusals, params["rejections"])
-    return World(cluster, traffic, monitoring, records, ca_file, time.time, progress, load, routed, rejected, cookie)
+    asking = guard.Guard(client, params["namespace"], guard.Settings.of(params.get("ask")), progress)
+    world = World(cluster, traffic, monitoring, records, ca_file, time.time, progress, load, routed, rejected, cookie)
+    return replace(world, guard=asking)
 
 
 def _traffic(client: Client, params: Mapping[str, Any], monitoring: Metrics | None, progress: Progress) -> Traffic | None:
@@ -296,6 +304,7 @@ def _result(client: Client, outcomes: Sequence[Outcome], revision: int, decided:
         decided=decided,
         verdicts=[verdict for each in outcomes for verdict in each.verdicts],
         warnings=list(dict.fromkeys(warnings)),
+        answers=next((outcome.answers for outcome in reversed(outcomes) if outcome.answers), []),
     )
 
 

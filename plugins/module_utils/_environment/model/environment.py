@@ -211,6 +211,11 @@ class Environment:
     # --- services
 
     @property
+    def tools(self) -> str:
+        """The image whose BusyBox the checks bring into pods; empty before the role postgres has run."""
+        return str(self.results.of("postgres").get("image") or "")
+
+    @property
     def services(self) -> list[Mapping[str, Any]]:
         """The items of ``slipway_services`` for this run. The source of a kept service is its kept description; "" leaves the service out."""
         listed = list(self.settings.slipway_services)

@@ -44,6 +44,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "home": state_backend.home(settings, environment.own_kubeconfig),
         "namespaces": environment.namespaces,
         "network": environment.network,
+        "tools": environment.tools,
         "reserved": environment.reserved,
         **_images(environment),
         **_resources(environment),

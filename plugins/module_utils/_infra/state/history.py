@@ -206,6 +206,11 @@ def unfinished(revisions: Sequence[Revision]) -> list[str]:
     return [f"release {r.number} ({', '.join(sorted(r.changes)) or 'no service'}) by {r.author or 'somebody'} was interrupted" for r in plain]
 
 
+def interrupted_parts(revisions: Sequence[Revision]) -> frozenset[str]:
+    """Return the parts whose pods may be those of a release that has not ended."""
+    return changes_of(revision for revision in pending(revisions) if not revision.rollout)
+
+
 def rollouts(revisions: Sequence[Revision]) -> list[Revision]:
     """Return the releases whose rollouts have begun and not ended, oldest first."""
     return [r for r in pending(revisions) if r.rollout]

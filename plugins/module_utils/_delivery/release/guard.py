@@ -1,0 +1,180 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ask the services before and after a release, and fail it if one of them has stopped answering."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import START_SECONDS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, listeners, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import GLANCE, THOROUGH, Answers, Asker, Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+
+Baseline = Mapping[str, Sequence[str]]
+"""The services that answered before a release, each with its routes that failed even then."""
+
+CAUSE = "NotAnswering"
+_PROBES = {
+    "ReadinessProbeFailing": "readinessProbe",
+    "StartupProbeFailing": "startupProbe",
+    "StartupProbeFailed": "startupProbe",
+    "LivenessProbeFailed": "livenessProbe",
+}
+_NEXT_STEP = (
+    f"fix the service; if it needs over {START_SECONDS:.0f} s to start, give it a readinessProbe and a startupProbe; "
+    "to ask another path, write `verify: /PATH` in the params of its route"
+)
+
+
+@dataclass(frozen=True)
+class Settings:
+    """``tools``: an image with BusyBox. ``undo``: False for a way back, which must stay whatever it answers."""
+
+    gateway: Gateway
+    tools: str = ""
+    undo: bool = True
+
+    @classmethod
+    def of(cls, option: Mapping[str, Any] | None) -> Settings | None:
+        return cls(Gateway.of(option["gateway"]), option["tools"], option["undo"]) if option else None
+
+
+@dataclass(frozen=True)
+class Heard:
+    """``answers``: for the results of modules. ``lines``: the same for people."""
+
+    answers: list[dict[str, Any]] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
+    lines: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Guard:
+    """Without ``settings``, it asks nobody."""
+
+    client: Client
+    namespace: str
+    settings: Settings | None
+    progress: Progress
+
+    def baseline(
+        self,
+        before: Sequence[Object],
+        changed: Collection[str],
+        interrupted: Collection[str] = (),
+    ) -> Baseline:
+        """Ask the services that a release may break. ``interrupted``: those of an unfinished release."""
+        if not (self.settings and self.settings.undo):
+            return {}
+        concerned = {*changed, *parts.callers(before, changed)}
+        wanted = self._requests(before, concerned)
+        with self._asker() as asker:
+            answers = asker.ask({name: own for name, own in wanted.items() if name not in interrupted}, GLANCE)
+        baseline: dict[str, Sequence[str]] = {}
+        for name, own in wanted.items():
+            routes = {request.route for request in own if not request.off}
+            failing = {answer.request.route for answer in answers.get(name, ()) if answer.bad}
+            if routes - failing:
+                baseline[name] = sorted(failing)
+        return baseline
+
+    def judge(self, manifests: Sequence[Object], changed: Collection[str], baseline: Baseline) -> Heard:
+        """Ask all services. Raise ``NotReady`` if one that answered before fails now."""
+        if self.settings is None:
+            return Heard()
+        wanted = self._requests(manifests, parts.deployments(manifests))
+        own = {name: wanted.pop(name) for name in list(wanted) if name in changed}
+        callers = {name: wanted.pop(name) for name in list(wanted) if name in baseline}
+        with self._asker() as asker:
+            answers = asker.ask(own, THOROUGH)
+            _refuse_broken(answers, baseline)
+            answers |= asker.ask(callers, THOROUGH)
+            _refuse_broken(answers, baseline)
+            answers |= replace(asker, tools=None).ask(wanted, GLANCE)
+        return self._heard(answers, changed)
+
+    def judge_beside(self, manifests: Sequence[Object], service: str, workload: str, baseline: Baseline) -> None:
+        """Ask the pods of a new version that has no users yet. Raise like ``judge``."""
+        if self.settings is None or service not in baseline:
+            return
+        inside = [replace(request, https_port=0) for request in self._requests(manifests, [service]).get(service, ())]
+        with self._asker() as asker:
+            answers = asker.ask({workload: inside}, THOROUGH)
+        _refuse_broken({service: answers[workload]}, baseline)
+
+    def explained(self, error: SlipwayError) -> SlipwayError:
+        """Add to the error of a failed probe where the program listens, if that is its cause."""
+        kind, name = _PROBES.get(error.facts.get("cause", "")), error.facts.get("pod")
+        if not (self.settings and kind and name):
+            return error
+        with suppress(SlipwayError), self._asker() as asker:
+            assert asker.cluster
+            assert asker.tools
+            pod = asker.cluster.need(POD, self.namespace, name)
+            port = _probed_port(pod, error.facts["container"], kind)
+            if port and (cause := listeners.cause(listeners.read(asker.cluster, asker.tools, pod), port, pod)):
+                return type(error)(f"{error.message}\n  found: {cause}", **error.facts)
+        return error
+
+    @contextmanager
+    def _asker(self) -> Iterator[Asker]:
+        """The requests have time limits of their own, so that of the release ends here."""
+        assert self.settings
+        self.client.until = None
+        place = (self.client, self.namespace, self.settings.gateway)
+        with asking.equipped(*place, self.settings.tools, self.progress) as asker:
+            yield asker
+
+    def _requests(self, manifests: Sequence[Object], services: Collection[str]) -> dict[str, list[Request]]:
+        assert self.settings
+        port, deployments = self.settings.gateway.https_port, parts.deployments(manifests)
+        wanted = {name: requests.of(deployments[name], manifests, port) for name in deployments if name in services}
+        return {name: own for name, own in wanted.items() if own}
+
+    def _heard(self, answers: Answers, changed: Collection[str]) -> Heard:
+        assert self.settings
+        heard = Heard()
+        stays = "no earlier version of it answered there" if self.settings.undo else "a rollback is never undone"
+        for service, own in sorted(answers.items()):
+            kept = f"The release stays, because {stays}" if service in changed else "This run has not changed it"
+            heard.answers.extend(answer.to_json(service) for answer in own)
+            heard.lines.extend(f"{service}: {answer.line}" for answer in own)
+            for answer in own:
+                if answer.bad:
+                    failure = f"{service} fails: {answer.line}. {kept}; its verification will fail."
+                    heard.warnings.append("\n".join([failure, *_log(answer)]))
+                elif answer.verdict is Verdict.UNKNOWN and service in changed and not answer.request.off:
+                    self.progress(f"it is unknown whether {service} answers: {answer.line}")
+        return heard
+
+
+def _probed_port(pod: Object, container: str, kind: str) -> int:
+    """Return the port of a container's probe; 0 if that runs a command, or names its port."""
+    probes = [own.get(kind) or {} for own in pod["spec"]["containers"] if own["name"] == container]
+    ports = [probe[handler]["port"] for probe in probes for handler in ("httpGet", "tcpSocket") if handler in probe]
+    return next((port for port in ports if isinstance(port, int)), 0)
+
+
+def _refuse_broken(answers: Answers, baseline: Baseline) -> None:
+    for service in sorted(answers.keys() & baseline.keys()):
+        for answer in answers[service]:
+            if answer.bad and answer.request.route not in baseline[service]:
+                head = f"{service} answered before this release, but now {answer.line}"
+                lines = [head, f"  cause: {CAUSE}", *_log(answer), f"  next:  {_NEXT_STEP}"]
+                facts = {"service": service, "url": answer.request.url, "log": list(answer.log)}
+                raise NotReady("\n".join(lines), cause=CAUSE, next_step=_NEXT_STEP, **facts)
+
+
+def _log(answer: Answer) -> list[str]:
+    return ["  last log lines:", *(f"    {line}" for line in answer.log)] if answer.log else []

@@ -1,0 +1,178 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A release asks its services, and is rolled back only if it has turned an answering one into a failing one."""
+
+import random
+from dataclasses import replace
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import endpoint
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import plan
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import guard, release
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
+from support import shop as shops
+from support.shop import NO_ROUTE, SCORE, Program
+
+GOOD, BROKEN = Program(), Program(500)
+OWN_PROBE = SCORE.replace("{image: .}", "{image: ., readinessProbe: {exec: {command: [ready]}}}")
+
+
+@pytest.fixture
+def shop(api, tmp_path, monkeypatch):
+    with shops.running(api, tmp_path, monkeypatch) as made:
+        yield made
+
+
+def go(shop, program=None, text=SCORE, revision="", more=None, **settings):
+    manifests = tuple(shop.version(program, text, more).definitions) if program else ()
+    asking = replace(guard.Settings(Gateway(shop.https_port, shop.ca_file), "busybox"), **settings)
+    request = release.Request(plan.Request("hello", "hello", manifests), revision=revision, asking=asking)
+    return release.release(shop.client, request, shop.said.append)
+
+
+def verdicts(result):
+    return [(answer["verdict"], answer["status"]) for answer in result.answers]
+
+
+def test_each_status_below_500_is_an_answer_and_leaves_the_pods_alone(shop):
+    for status in random.Random(91).sample([200, 204, 301, 302, 400, 401, 403, 404, 405, 410, 426, 429], 6):
+        result = go(shop, Program(status, NO_ROUTE))
+        assert (verdicts(result), result.warnings) == ([("good", status)], [])
+        assert ("ALLOWED_HOSTS" in result.answers[0]["reason"]) == (status == 400)
+    assert {host for _, host, _ in shop.asked} == {f"shop.localhost:{shop.https_port}"}
+    assert shop.helpers == []
+
+
+@pytest.mark.parametrize(
+    ("program", "cause"),
+    [
+        (Program(500), "answers 500"),
+        (Program(503), "answers 503"),
+        (Program(0), "gives no answer: no response within"),
+        (Program(listens="loopback"), "listens only on 127.0.0.1, port 8000"),
+        (Program(port=3000), "listens on port 3000, not on 8000"),
+        (Program(500, listens="pod"), "answers 500"),
+    ],
+)
+def test_a_version_that_fails_is_rolled_back_with_its_cause(shop, monkeypatch, program, cause):
+    go(shop, GOOD, OWN_PROBE)
+    if not program.status:
+        monkeypatch.setattr(endpoint, "REQUEST_SECONDS", 0.25)
+        shop.client.sleep = lambda pause: shop.sleep(pause) or setattr(shop, "now", shop.now + 20 * (pause >= 0.5))
+    began = shop.now
+    with pytest.raises(NotReady, match="Release 1 was restored") as raised:
+        go(shop, program, OWN_PROBE)
+    assert cause in raised.value.message
+    assert "the last words" in raised.value.message
+    assert shop.now - began > 55, "it has had a fair time to start"
+    assert shop.running["shop"] == GOOD
+    assert [revision.status for revision in history.read(shop.client, "hello", "hello")] == ["deployed", "failed"]
+
+
+def test_a_slow_start_is_waited_for(shop):
+    go(shop, GOOD)
+    assert verdicts(go(shop, Program(until=40))) == [("good", 200)]
+
+
+def test_a_failure_stays_if_no_version_before_has_answered(shop):
+    for program in (BROKEN, Program(502)):
+        result = go(shop, program)
+        assert (shop.running["shop"], verdicts(result)) == (program, [("bad", program.status)])
+        assert "The release stays, because no earlier version of it answered" in result.warnings[0]
+
+
+@pytest.mark.parametrize("way_back", [{"revision": "previous"}, {"program": BROKEN, "undo": False}])
+def test_a_rollback_is_never_undone(shop, way_back):
+    go(shop, BROKEN)
+    go(shop, GOOD)
+    result = go(shop, **way_back)
+    assert shop.running["shop"] == BROKEN
+    assert "a rollback is never undone" in result.warnings[0]
+
+
+def test_a_repeated_run_rolls_back_what_a_killed_one_has_left(shop):
+    go(shop, GOOD)
+
+    def killed(seconds):
+        if shop.running["shop"] == BROKEN and seconds == 0.5:
+            raise KeyboardInterrupt
+
+    shop.client.sleep = killed
+    with pytest.raises(KeyboardInterrupt):
+        go(shop, BROKEN)
+    shop.client.sleep = shop.sleep
+    with pytest.raises(NotReady, match="Release 1 was restored"):
+        go(shop, BROKEN)
+
+
+@pytest.mark.parametrize("status", [404, 500, 502, 503])
+def test_an_error_of_the_gateway_is_unknown_and_rolls_nothing_back(shop, status):
+    go(shop, GOOD)
+    shop.gateway = status
+    result = go(shop, Program(body=b"new"))
+    assert (result.revision, verdicts(result)) == (2, [("unknown", 200)])
+    assert f"the address answers {status}" in result.answers[0]["reason"]
+
+
+def test_an_address_out_of_reach_is_asked_inside_the_cluster(shop):
+    untrusted = Gateway(shop.https_port)
+    result = go(shop, Program(listens="pod"), gateway=untrusted)
+    assert verdicts(result) == [("good", 200)]
+    assert "inside the cluster; this machine can't reach the address" in result.answers[0]["reason"]
+    with pytest.raises(NotReady, match="listens only on"):
+        go(shop, Program(listens="loopback"), OWN_PROBE, gateway=untrusted)
+
+
+def test_a_run_that_can_not_ask_says_so_at_once_and_rolls_nothing_back(shop):
+    go(shop, GOOD)
+    shop.forwards = shop.has_tools = False
+    began = shop.now
+    result = go(shop, BROKEN, gateway=Gateway(shop.https_port))
+    assert (result.revision, verdicts(result)) == (2, [("unknown", 0)])
+    assert shop.now - began < 10
+    assert any(line.startswith("it is unknown whether shop answers") for line in shop.said)
+
+
+def test_the_address_alone_decides_if_the_pods_are_out_of_reach(shop):
+    shop.forwards = shop.has_tools = False
+    assert verdicts(go(shop, Program(404, b"no such order"))) == [("good", 404)]
+    with pytest.raises(NotReady, match="answers 500"):
+        go(shop, BROKEN)
+
+
+def test_the_login_does_not_answer_for_the_service(shop):
+    shop.login, guarded = True, SCORE.replace("drainSeconds: 1", "login: [staff]")
+    assert "answers 200 behind the login" in go(shop, GOOD, guarded).answers[0]["reason"]
+    with pytest.raises(NotReady, match="answers 500"):
+        go(shop, BROKEN, guarded)
+
+
+def test_a_route_can_name_another_path_or_none(shop):
+    go(shop, GOOD)
+    other = SCORE.replace("port: http}", "port: http, verify: '/health?deep=a b'}")
+    assert verdicts(go(shop, Program(pages=(("/", 500),)), other)) == [("good", 200)]
+    assert shop.asked[-1][2] == "/health?deep=a%20b"
+    go(shop, GOOD)
+    result = go(shop, BROKEN, SCORE.replace("port: http}", "port: http, verify: false}"))
+    assert (verdicts(result), result.warnings) == ([("unknown", 0)], [])
+    assert "switches the request off" in result.answers[0]["reason"]
+
+
+def test_a_release_that_breaks_a_caller_is_rolled_back_but_not_for_a_bystander(shop):
+    bystander = SCORE.replace("name: shop", "name: mail")
+    caller = bystander + "  shop: {type: service}\n"
+    start = shop._start
+
+    def breaking_mail(name, template):
+        start(name, template)
+        shop.running["mail"] = GOOD if shop.running.get("shop", GOOD) == GOOD else BROKEN
+
+    shop._start = breaking_mail
+    go(shop, GOOD, more={"mail": (GOOD, caller)})
+    with pytest.raises(NotReady, match="mail answered before this release"):
+        go(shop, Program(body=b"new"), more={"mail": (GOOD, caller)})
+    go(shop, GOOD, more={"mail": (GOOD, bystander)})
+    result = go(shop, Program(body=b"new"), more={"mail": (GOOD, bystander)})
+    assert "This run has not changed it" in result.warnings[0]
