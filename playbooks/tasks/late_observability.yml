@@ -1,12 +1,12 @@
 ---
-# The rest of a first run. The services answer already, and somebody may stop the run here.
+# The rest of a first run. The services are released already, and somebody may stop the run here.
 - name: Add observability after a first release
   tags: observability
   block:
     - name: Save the release
       ansible.builtin.import_tasks: save_results.yml
 
-    - name: Show how to reach the services, which answer now
+    - name: Show how to reach the services
       ansible.builtin.debug:
         msg: "{{ slipway.closing.requests }}"
       when: slipway.closing.requests | length > 0 and not ansible_check_mode

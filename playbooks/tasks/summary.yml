@@ -6,6 +6,7 @@
     kubeconfig: "{{ slipway.kubeconfig }}"
     namespace: "{{ slipway_namespace }}"
     services: "{{ release_result.services }}"
+    answers: "{{ __release.answers | default([]) }}"
     versions: "{{ slipway.closing.versions }}"
     stages: "{{ __slipway_stages }}"
     notes: "{{ slipway.closing.notes + __slipway_start.notes | default([]) }}"

@@ -35,6 +35,11 @@ options:
       - The summary shows V(image) (by digest) and V(url) of each. V(url) is empty for a service without a route.
     type: dict
     required: true
+  answers:
+    description: The C(answers) that M(slipway.platform.release) returns.
+    type: list
+    elements: dict
+    default: []
   versions:
     description: Versions of the components, by name.
     type: dict

@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import itertools
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files, stored, table
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
 
 FORMAT = stored.Format("summary")
 
@@ -35,6 +36,21 @@ class Service:
 
 
 @dataclass(frozen=True)
+class Answer:
+    """The answer at an address of a service. ``status`` is 0 if none is known; ``verdict``: good, bad or unknown.
+
+    ``remarkable``: the reason says more than the status.
+    """
+
+    service: str
+    url: str
+    status: int
+    verdict: str
+    reason: str
+    remarkable: bool = False
+
+
+@dataclass(frozen=True)
 class Summary:
     """The content of ``summary.json``. ``notes`` are limitations that the reader must know."""
 
@@ -48,6 +64,7 @@ class Summary:
     stages: tuple[Stage, ...]
     notes: tuple[str, ...] = ()
     next_steps: tuple[str, ...] = field(default=())
+    answers: tuple[Answer, ...] = ()
 
 
 def services_of(released: Mapping[str, Mapping[str, Any]]) -> tuple[Service, ...]:
@@ -67,10 +84,32 @@ def stages_of(marks: Sequence[Mapping[str, Any]], finished: float) -> tuple[Stag
     return tuple(Stage(str(mark["name"]), round(end - start, 1)) for mark, (start, end) in zip(marks, itertools.pairwise(moments), strict=True))
 
 
-def headline(environment: str, url: str, check_mode: bool) -> str:
+def headline(environment: str, url: str, check_mode: bool, answers: Sequence[Answer] = ()) -> str:
     if check_mode:
         return f"nothing was changed: a run without --check would create or update {environment}" + (f"; its address is {url}" if url else "")
+    if failing := _services_with(answers, Verdict.BAD):
+        return f"{environment} is released, but not available: {failing} fails"
+    if unheard := _services_with(answers, Verdict.UNKNOWN):
+        return f"{environment} is released at {url}; no answer of {unheard} was seen"
     return f"{environment} is available at {url}" if url else f"{environment} is running; no service has a route"
+
+
+def _services_with(answers: Sequence[Answer], verdict: Verdict) -> str:
+    return ", ".join(dict.fromkeys(answer.service for answer in answers if answer.verdict == verdict))
+
+
+def rows(services: Sequence[Service], answers: Sequence[Answer], show: Callable[[str], str] = str) -> list[str]:
+    """Return a table with each address and its status, and the reasons that say more. ``show`` formats an image."""
+    cells: list[tuple[str, ...]] = []
+    remarks: list[str] = []
+    for service in services:
+        own = [answer for answer in answers if answer.service == service.name]
+        places = [(answer.url, str(answer.status or "-")) for answer in own] or [(service.url, "")]
+        for number, (url, status) in enumerate(places):
+            name, image = ("", "") if number else (service.name, show(service.image))
+            cells.append((name, url, status, image) if answers else (name, url, image))
+        remarks += [f"{answer.url} {answer.reason}" for answer in own if answer.remarkable]
+    return [*table.lines((), cells), *remarks]
 
 
 def brief(image: str) -> str:
@@ -81,7 +120,7 @@ def brief(image: str) -> str:
 
 def lines(summary: Summary, check_mode: bool = False) -> list[str]:
     """Format the summary for a terminal. In check mode, the environment may not exist yet."""
-    first = headline(summary.environment, summary.url, check_mode)
+    first = headline(summary.environment, summary.url, check_mode, summary.answers)
     if check_mode:
         return ["", first, ""]
     total = sum(stage.seconds for stage in summary.stages)
@@ -90,7 +129,7 @@ def lines(summary: Summary, check_mode: bool = False) -> list[str]:
         "",
         first,
         "",
-        *(f"  {line}" for line in table.lines((), [(service.name, service.url, service.image) for service in summary.services])),
+        *(f"  {line}" for line in rows(summary.services, summary.answers)),
         "",
         f"  certificate authority  {summary.ca_file}",
         f"  kubeconfig             {summary.kubeconfig}",

@@ -129,6 +129,7 @@ def summary(params: dict[str, Any], check_mode: bool, progress: Progress) -> Sum
     stages = summaries.stages_of(params.pop("stages"), time.time())
     services = summaries.services_of(params.pop("services"))
     params |= {name: tuple(params[name]) for name in ("notes", "next_steps")}
+    params["answers"] = tuple(summaries.Answer(**answer) for answer in params["answers"])
     made = summaries.Summary(**params, url=summaries.first_url(services), services=services, stages=stages)
     if not check_mode:
         summaries.write(made, path)
