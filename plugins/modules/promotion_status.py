@@ -56,6 +56,11 @@ options:
         type: list
         elements: dict
         default: []
+      gateway:
+        description: The result of the role ingress, to ask the services' addresses. Without it, only pods are asked.
+        type: dict
+        default: {}
+        version_added: 0.1.0
       problem:
         description: Error of an earlier task, such as M(slipway.platform.promotion_ledger). It makes the verdicts unknown.
         type: str

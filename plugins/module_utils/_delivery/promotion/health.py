@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -15,24 +16,48 @@ _ONCE, _OFTEN = timedelta(minutes=1), timedelta(minutes=10)  # the kubelet, too,
 _STARTING = ("ContainerCreating", "PodInitializing")
 
 
+@dataclass(frozen=True)
+class Crash:
+    """A container that does not run, or has ended lately. ``end``: the state ``terminated`` of its last run, if any.
+
+    ``is_past``: it runs again.
+    """
+
+    container: str
+    text: str
+    end: Mapping[str, Any]
+    is_past: bool = False
+
+
 def problem(ready: int, replicas: int, pods: Iterable[Mapping[str, Any]], now: datetime) -> str:
     """Return why a service is not healthy; empty if it is."""
-    crash = next((text for pod in pods for text in _crashes(pod, now)), "")
+    crash = next((crash.text for pod in pods for crash in crashes(pod, now)), "")
     return crash or (f"{ready} of {replicas} pods are ready" if ready < replicas else "")
 
 
-def _crashes(pod: Mapping[str, Any], now: datetime) -> Iterator[str]:
+def crashes(pod: Mapping[str, Any], now: datetime) -> Iterator[Crash]:
     status = pod.get("status") or {}
     for kind in ("initContainerStatuses", "containerStatuses"):
         for container in status.get(kind) or []:
-            name, state, restarts = f"{pod['metadata']['name']}: {container['name']}", container.get("state") or {}, container.get("restartCount", 0)
+            own, state, restarts = container["name"], container.get("state") or {}, container.get("restartCount", 0)
+            name, end = f"{pod['metadata']['name']}: {own}", state.get("terminated") or {}
             waits, last = (state.get("waiting") or {}).get("reason"), (container.get("lastState") or {}).get("terminated") or {}
             if waits and waits not in _STARTING:
-                yield f"{name} waits: {waits}"
-            elif state.get("terminated") and kind == "containerStatuses" and not is_job(pod):
-                yield f"{name} has ended with status {state['terminated'].get('exitCode')}"
-            elif not state.get("terminated") and _is_recent(last, restarts, now):
-                yield f"{name} ended with status {last.get('exitCode')} at {last['finishedAt']}; restarts: {restarts}"
+                yield Crash(own, f"{name} waits: {waits}", last)
+            elif end and kind == "containerStatuses" and not is_job(pod):
+                yield Crash(own, f"{name} has ended with status {end.get('exitCode')}", end)
+            elif not end and _is_recent(last, restarts, now):
+                text = f"{name} ended with status {last.get('exitCode')} at {last['finishedAt']}; restarts: {restarts}"
+                yield Crash(own, text, last, is_past=True)
+
+
+def seconds_up(pod: Mapping[str, Any], now: datetime) -> float | None:
+    """Return for how long all containers of a pod have run; None if its node does not tell."""
+    states = [container.get("state") or {} for container in (pod.get("status") or {}).get("containerStatuses") or ()]
+    starts = [(state.get("running") or {}).get("startedAt") for state in states]
+    if not starts or not all(starts):
+        return None
+    return max(0.0, (now - max(map(timestamps.parse, starts))).total_seconds())
 
 
 def _is_recent(end: Mapping[str, Any], restarts: int, now: datetime) -> bool:

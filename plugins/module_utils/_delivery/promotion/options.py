@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions.ta
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import same_person
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
@@ -231,7 +232,12 @@ def sources(params: Mapping[str, Any]) -> tuple[tuple[Source, ...], dict[str, li
 def told(params: Mapping[str, Any]) -> dict[str, status.Told]:
     """Return what the options of ``promotion_status`` say about each environment besides its sources."""
     namespace = (params["store"] or {}).get("namespace", documents.NAMESPACE)
-    return {value["name"]: status.Told(value["pulls"], value["rollouts"], value["problem"], namespace, value["committed"]) for value in params["environments"]}
+    return {value["name"]: _told(value, namespace) for value in params["environments"]}
+
+
+def _told(environment: Mapping[str, Any], store_namespace: str) -> status.Told:
+    earlier = (environment["pulls"], environment["rollouts"], environment["problem"])
+    return status.Told(*earlier, store_namespace, environment["committed"], Gateway.of(environment.get("gateway")))
 
 
 def _plans(environment: Mapping[str, Any]) -> list[Path]:

@@ -18,8 +18,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import short
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store, environments, health, jobs, plan, released, running
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
+    answering,
+    description_store,
+    environments,
+    health,
+    jobs,
+    plan,
+    released,
+    running,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.released import Release, Released
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.running import NO, UNKNOWN, YES, Intended, PodVerdict
@@ -116,7 +126,7 @@ class Result:
 class Told:
     """Facts about an environment from earlier tasks. ``rollouts``: the ``services`` of the module ``rollout``. ``problem``: what they could not read.
 
-    ``committed``: from the module ``tree_info``.
+    ``committed``: from the module ``tree_info``. ``gateway``: the way to the addresses of its services.
     """
 
     pulls: bool = False
@@ -124,6 +134,7 @@ class Told:
     problem: str = ""
     store_namespace: str = NAMESPACE
     committed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    gateway: Gateway = field(default_factory=Gateway)
 
 
 @dataclass(frozen=True)
@@ -132,6 +143,7 @@ class _Seen:
     past: released.History = field(default_factory=released.History)
     cron: Sequence[jobs.Job] = ()
     sleep: sleep_record.Night = field(default_factory=sleep_record.Night)
+    heard: answering.Answering = field(default_factory=answering.Answering)
 
 
 def status(
@@ -234,6 +246,8 @@ def _remarks(service: Service) -> Iterator[str]:
             yield f"the same holds for {', '.join(others)}"
     if service.healthy == NO:
         yield f"not healthy: {service.health}"
+    if service.healthy == UNKNOWN and service.health:
+        yield f"its health is unknown: {service.health}"
     if service.bypass:
         yield f"bypass by {service.bypass['by']}: {service.bypass['reason']}"
     if new := service.rollout:
@@ -350,7 +364,25 @@ def _with_health(service: Service, live: Mapping[str, Any] | None, seen: _Seen, 
         return replace(service, healthy=UNKNOWN, health="the probes of a synced pod are off")
     if seen.sleep.told and not service.pods:
         return replace(service, healthy=ASLEEP, health=seen.sleep.told)
-    return replace(service, healthy=YES, health=f"{ready} of {replicas} pods are ready")
+    healthy, reason = _by_answers(service.service, pods, seen.heard, now) if replicas else (YES, "")
+    reasons = filter(None, [f"{ready} of {replicas} pods are ready", reason])
+    return replace(service, healthy=healthy, health="; ".join(reasons))
+
+
+def _by_answers(
+    name: str,
+    pods: Sequence[Mapping[str, Any]],
+    heard: answering.Answering,
+    now: datetime,
+) -> tuple[str, str]:
+    """Ready pods prove little: a service must answer, and one without a request must have stayed up."""
+    verdict, reason = heard.of(name)
+    if verdict is not None:
+        return {meaning: word for word, meaning in _MEANING.items()}[verdict], reason
+    ages = [age for pod in pods if (age := health.seconds_up(pod, now)) is not None]
+    if ages and max(ages) < heard.settle.get(name, 0):
+        return UNKNOWN, f"they have run for only {max(ages):.0f} s"
+    return YES, ""
 
 
 def _committed(service: str, commit: Mapping[str, Any]) -> Intended:
@@ -368,7 +400,9 @@ def _see(client: Client, source: Source, told: Told, looked: Environment, now: d
     pods = [pod for pod in running.living(client.find(POD, source.namespace)) if not _is_run(pod)]
     # Those who may only read the services' namespace can still see an environment that is awake.
     sleeps = client.get(DEPLOYMENT, source.namespace, sleep_record.MARKER)
-    return _Seen(pods, past, jobs.read(client, source.namespace, now), sleep_record.read(store if sleeps else None))
+    heard = answering.look(client, source.namespace, told.gateway)
+    night = sleep_record.read(store if sleeps else None)
+    return _Seen(pods, past, jobs.read(client, source.namespace, now), night, heard)
 
 
 def _described(store: Store, promoted: bool) -> list[Entry]:

@@ -128,6 +128,7 @@ def _versions(ask: _Asker, params: Mapping[str, Any]) -> tuple[Answer, Answer]:
         "ledger": params["ledger"],
         "plans": waiting["plans"] or [""],  # an empty list would mean the file plan.json
         "pulls": bool(tree),
+        "gateway": site["results"].get("ingress_result", {}),
         "committed": pulled.get("committed", {}),
         "rollouts": rollout.get("services", []),
         "problem": ledger["problem"] or rollout.get("msg", "") or pulled.get("msg", ""),

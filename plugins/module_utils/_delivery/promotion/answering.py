@@ -1,0 +1,48 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ask the services of an environment for its status, without adding anything to their pods."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, parts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, judge, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
+
+
+@dataclass(frozen=True)
+class Answering:
+    """By service: the ``answers``, and the seconds for which a new pod must ``settle``.
+
+    ``unknown``: why nobody was asked.
+    """
+
+    answers: Mapping[str, Sequence[Answer]] = field(default_factory=dict)
+    settle: Mapping[str, int] = field(default_factory=dict)
+    unknown: str = ""
+
+    def of(self, service: str) -> tuple[Verdict | None, str]:
+        """Return the verdict and its reason. The verdict is None for a service without a request."""
+        if self.unknown:
+            return Verdict.UNKNOWN, f"it could not be asked: {self.unknown}"
+        answers = [answer for answer in self.answers.get(service, ()) if not answer.request.off]
+        verdict = judge.worst(answers)
+        return verdict, "; ".join(answer.line for answer in answers if answer.verdict is verdict)
+
+
+def look(client: Client, namespace: str, gateway: asking.Gateway) -> Answering:
+    try:
+        listed = client.find(DEPLOYMENT, namespace, labels.selector(""))
+        deployments = {name: own for name, own in parts.deployments(listed).items() if name == parts.service_of(own)}
+        routing = asking.routing_objects(client, namespace)
+        wanted = {name: requests.of(own, routing, gateway.https_port) for name, own in deployments.items()}
+    except SlipwayError as error:
+        return Answering(unknown=error.message)
+    answers = asking.Asker(asking.cluster_of(client), namespace, gateway.ca_file).ask(wanted, asking.GLANCE)
+    return Answering(answers, {name: own["spec"].get("minReadySeconds", 0) for name, own in deployments.items()})
