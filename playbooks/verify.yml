@@ -62,7 +62,8 @@
     - name: Collect the evidence
       ansible.builtin.import_tasks: tasks/evidence.yml
       vars:
-        __asked: "{{ ['readiness', 'network', 'mesh', 'admission', 'secrets', 'observability'] + (['rollout'] if rollout | default(true) | bool else []) }}"
+        __usual: [answer, uptime, readiness, network, mesh, admission, secrets, observability]
+        __asked: "{{ __usual + (['rollout'] if rollout | default(true) | bool else []) }}"
 
     - name: Look for pods that were synced meanwhile
       slipway.platform.release_info:
@@ -73,7 +74,7 @@
 
     - name: Sign the verdicts
       vars:
-        __verified: "{{ lookup('ansible.builtin.template', 'templates/verified.yml.j2') | from_yaml or [] }}"
+        __verified: "{{ lookup('slipway.platform.promotion', 'verdicts', verdicts=__evidence.verdicts) }}"
       when: promotion_signer is defined and not ansible_check_mode and not __unfinished and __synced | length == 0
       block:
         - name: Attach the descriptions to the images
@@ -92,6 +93,7 @@
             ca_file: "{{ registry_result.ca_file }}"
             auth_file: "{{ registry_result.auth_file }}"
             aws_profile: "{{ slipway.aws.profile }}"
+          when: __verified | length > 0
 
     - name: Show why no verdict is attached
       ansible.builtin.debug:
@@ -110,10 +112,8 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: >-
-          {{ __all | sum('PASS') }} passed, {{ __all | sum('FAIL') }} failed, {{ __all | sum('UNKNOWN') }} unknown;
+          {{ __evidence.counts.PASS }} passed, {{ __evidence.counts.FAIL }} failed, {{ __evidence.counts.UNKNOWN }} unknown;
           records: {{ slipway_state_dir }}/evidence
-      vars:
-        __all: "{{ __evidence.results | map(attribute='counts') }}"
       when: not ansible_check_mode
 
     - name: End the stage
@@ -128,7 +128,7 @@
         quiet: true
       vars:
         # Leave out checks that were not attempted.
-        __verdicts: "{{ __evidence.results | map(attribute='checks') | flatten | selectattr('asked') | map(attribute='verdict') }}"
+        __verdicts: "{{ __evidence.checks | selectattr('asked') | map(attribute='verdict') }}"
 
     - name: Check that no backup or drill is bad
       ansible.builtin.assert:

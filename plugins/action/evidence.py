@@ -3,4 +3,5 @@
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.evidence)
+_ONE_OF = [("service", "services")]
+ActionModule = action(task.evidence, {"mutually_exclusive": _ONE_OF, "required_one_of": _ONE_OF})

@@ -9,7 +9,8 @@ version_added: 0.1.0
 short_description: Return the settings of promotions, or a part of the running one
 description:
   - Reads the inventory's C(promotion_*), the options of the command line and the results of the tasks so far.
-  - The terms V(settings), V(scope), V(ledger) and V(signer) serve every playbook. The others serve C(promote.yml).
+  - The terms V(settings), V(scope), V(ledger), V(signer), V(checks) and V(verdicts) serve every playbook.
+    The others serve C(promote.yml).
   - Only Slipway's own playbooks use it, so its terms and values may change with each release.
 # Without this key, Ansible parses this text again at each use.
 options: {}
@@ -35,7 +36,7 @@ from typing import Any
 from ansible import constants
 from ansible.errors import AnsibleLookupError
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings, verification
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion import Progress, Promotion, Request
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
@@ -72,7 +73,10 @@ class LookupModule(EnvironmentLookup):
             "release": lambda: promotion().release(),
             "judging": lambda: planning() | promotion().changes(given["infrastructure"]),
             "course": lambda: promotion().course(),
-            "verification": lambda: promotion().verification(),
+            "evidence": lambda: promotion().evidence(),
+            "statements": lambda: promotion().statements(),
+            "checks": lambda: verification.options(settings.environment, given["services"], given["checks"]),
+            "verdicts": lambda: verification.statements(settings.environment, given["verdicts"]),
             "ending": lambda: promotion().ending(),
         }
         return parts[term]()

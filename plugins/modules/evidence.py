@@ -14,6 +14,12 @@ description:
   - The verdict of each check is PASS, FAIL or UNKNOWN. UNKNOWN means that the check could not be completed; it never counts as a pass. Each check also runs a
     control test, so that an unreachable target or a disabled policy engine is not mistaken for protection.
   - A timeout or a lost request is UNKNOWN instead of FAIL if the machine was busy enough to cause it.
+  - The checks of all O(services) run side by side. None needs a program in the service's image, because they
+    add BusyBox to one of its pods, as an ephemeral container.
+  - C(answer) sends a few requests to each route of the service, at its address and to its pods. Only repeated 5xx or
+    silence of the service itself fail, after its pods have had 60 seconds to start. A smoke request must get its
+    status and text.
+  - C(uptime) watches the pods of the service and of its further processes for crashes, until they are 30 seconds old.
   - C(readiness) deliberately breaks the readiness of a pod and measures how long its endpoint stays in the Service, while clients send requests continuously.
   - C(network) connects from inside the pod to everything that the service needs, and to an outside address. As a control, it also connects to the
     outside address from a pod without policies, and from a pod whose policy denies all traffic. The outside address is a pod in a temporary namespace, so
@@ -36,14 +42,41 @@ options:
     type: str
     required: true
   service:
-    description: Name of the service, which is also the name of its Deployment and its Service.
+    description: Name of the service, and of its Deployment and its Service. Required without O(services).
     type: str
-    required: true
+  services:
+    description: Several services, in place of O(service). The task's own options are the defaults of each entry.
+    type: list
+    elements: dict
+    version_added: 0.1.0
+    suboptions:
+      service: {description: See O(service)., type: str, required: true}
+      url: {description: See O(url)., type: str}
+      checks:
+        description: See O(checks).
+        type: list
+        elements: str
+        choices: [answer, uptime, readiness, network, secrets, admission, mesh, observability, rollout]
+      break_command: {description: See O(break_command)., type: list, elements: str}
+      restore_command: {description: See O(restore_command)., type: list, elements: str}
+      calls: {description: See O(calls)., type: list, elements: str}
+      guarded: {description: See O(guarded)., type: bool}
   url:
     description: URL at which clients reach the service.
       With the scheme C(grpcs), the clients send gRPC's health check instead of GET.
+      Without a URL, they ask the service's first route.
     type: str
-    required: true
+  https_port:
+    description: Port of the gateway for the addresses of the routes. 0 means that of O(url).
+    type: int
+    default: 0
+    version_added: 0.1.0
+  tools:
+    description: Image with BusyBox, which the cluster must admit beside the service.
+      Empty means the image of Slipway's PostgreSQL in the cluster.
+    type: str
+    default: ""
+    version_added: 0.1.0
   ca_file:
     description: CA certificates (PEM) to trust instead of those of the machine.
     type: path
@@ -55,7 +88,7 @@ options:
     description: Checks to run.
     type: list
     elements: str
-    choices: [readiness, network, secrets, admission, mesh, observability, rollout]
+    choices: [answer, uptime, readiness, network, secrets, admission, mesh, observability, rollout]
     default: [readiness, network, secrets, admission]
   peers:
     description: Servers that the service must be able to reach. The bindings that it mounts (Service Binding specification) are always tested too.
@@ -85,7 +118,7 @@ options:
     type: str
     default: slipway-secrets
   python:
-    description: Command that starts Python in the service's pod.
+    description: Has no effect, because the checks bring their own O(tools).
     type: list
     elements: str
     default: [/usr/bin/python3.11]
@@ -138,8 +171,7 @@ EXAMPLES = r"""
     url: https://hello.localhost:8443/
     ca_file: "{{ ingress_result.ca_file }}"
     path: "{{ slipway_state_dir }}/evidence"
-    break_command: [/usr/bin/python3.11, -m, hello, break-readiness]
-    restore_command: [/usr/bin/python3.11, -m, hello, restore-readiness]
+    checks: [answer, uptime, network, secrets]
   register: evidence
 """
 
@@ -162,6 +194,21 @@ checks:
     asked: {description: Questions that the check asked; none if it was not tried., type: list, elements: str}
     seen: {description: "Raw responses, without secrets.", type: dict}
     replay: {description: Commands that reproduce the check manually., type: list, elements: str}
+verdicts:
+  description: The verdict on each service that had the check C(answer) or C(uptime).
+    A pass needs one of these two, and a result of both.
+  type: list
+  elements: dict
+  returned: success
+  version_added: 0.1.0
+  contains:
+    service: {description: Name of the service., type: str}
+    image: {description: Its image; empty if it does not run., type: str}
+    verdict: {description: 'V(good), V(bad) or V(unknown).', type: str}
+    reason: {description: Reason for the verdict., type: str}
+    coverage: {description: 'What has passed, as C(examined), and what had no result, as C(unexamined).', type: dict}
+    requests: {description: The requests that the service is asked., type: list, elements: dict}
+    ca: {description: 'The certificates of O(ca_file), unless they exceed 8 KiB.', type: str}
 table:
   description: Records as lines of readable text.
   type: list

@@ -14,7 +14,7 @@ import socket
 import subprocess
 import tarfile
 import time
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
 import pytest
@@ -24,7 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import comm
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, tools
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NODE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Subject
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import IMPORT, Engine
@@ -121,7 +121,7 @@ def record(world, service, check):
 
 def checked(world, service="hello"):
     cluster = run.connect(world.kubeconfig)
-    return evidence.check(cluster, Subject.of(cluster, "hello", service), PYTHON)
+    return evidence.check(cluster, Subject.of(cluster, "hello", service), tools.Tools(cluster).image)
 
 
 def own_address(cluster):
@@ -176,9 +176,12 @@ def test_the_tunnel_opens_only_the_ports_of_the_call_graph(world):
     cluster = run.connect(world.kubeconfig)
     herald, address = Subject.of(cluster, "hello", "herald"), Subject.of(cluster, "hello", "hello").pods[0]["status"]["podIP"]
     peers = [network.Peer(str(port), address, port, "provided") for port in (8080, 9090)]
-    assert [each["answer"] for each in network.connect(cluster, herald.target, peers, PYTHON)] == ["connected"] * 2, "a bare connection proves nothing"
-    assert [each["answer"][:4] for each in network.connect(cluster, herald.target, peers, PYTHON, answers=True)] == ["HTTP", ""]
-    assert network.check(cluster, herald, peers[1:], PYTHON)[0].verdict == "UNKNOWN"
+    with tools.brought(cluster) as brought, closing(network.Control(cluster, brought)) as control:
+        source = brought.beside(herald.pod).target
+        bare, asked = (network.connect(cluster, source, peers, answers=answers) for answers in (False, True))
+        assert [each["answer"] for each in bare] == ["connected"] * 2, "a bare connection proves nothing"
+        assert [each["answer"][:4] for each in asked] == ["HTTP", ""]
+        assert network.check(cluster, herald, peers[1:], brought, control)[0].verdict == "UNKNOWN"
 
 
 @pytest.mark.parametrize(

@@ -4,20 +4,28 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import verification
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 from support.actions import run
 from support.tree import CHECKOUT, load_yaml
 
 (PLAY,) = load_yaml(CHECKOUT / "playbooks/verify.yml")
-TASKS = {task["name"]: task for task in [*PLAY["tasks"], *load_yaml(CHECKOUT / "playbooks/tasks/evidence.yml")]}
-OLD = [["/usr/bin/python3.11", "-m", "hello", f"{verb}-readiness"] for verb in ("break", "restore")]
+TASKS = {task["name"]: task for task in PLAY["tasks"]}
 SCORE = "apiVersion: score.dev/v1b1\nmetadata: {name: NAME, slipway: {drainSeconds: 1}}\ncontainers: {web: {image: .}}\n"
+
+
+def environment(results: dict[str, Any] | None = None) -> Environment:
+    variables = {"slipway_environment": "dev", "slipway_state_dir": "/dev"}
+    return Environment(Settings.read(variables.get), Results(results or {}))
 
 
 def evaluate(expression: Any, **variables: Any) -> Any:
@@ -28,24 +36,26 @@ def evaluate(expression: Any, **variables: Any) -> Any:
 def commands(name: str, *folders: Path) -> list[list[str]]:
     """The commands for the pods of a service, from the score.yaml of every service to the options of the task."""
     score = run("score_info", services=[{"source": str(folder)} for folder in folders], project_dir="/", namespace="x")
-    assert name in score["services"]
-    task = TASKS["Verify the services"]
-    known = {"item": {"name": name}, "__slipway_score": score, "__commands": task["vars"]["__commands"], "__readiness": task["vars"]["__readiness"]}
-    options = task["slipway.platform.evidence"]
-    assert "readiness" in evaluate(options["checks"], __secrets=[], __observability=[], __mesh=[], **TASKS["Collect the evidence"]["vars"])
-    return [evaluate(options[option], **known) for option in ("break_command", "restore_command")]
+    (options,) = verification.options(replace(environment(), score=score), [name], asked())["services"]
+    assert "readiness" in options["checks"]
+    return [options[option] for option in ("break_command", "restore_command")]
+
+
+def asked(**given: str) -> list[str]:
+    variables = TASKS["Collect the evidence"]["vars"]
+    return evaluate(variables["__asked"], __usual=variables["__usual"], **given)
 
 
 def test_a_service_says_how_its_readiness_is_tried() -> None:
     samples = [CHECKOUT / "examples" / name for name in ("hello", "herald")]
-    assert commands("hello", *samples) == OLD
+    assert [command[-1] for command in commands("hello", *samples)] == ["break-readiness", "restore-readiness"]
     assert [command[:2] for command in commands("herald", *samples)] == [["/usr/bin/python3.11", "-c"]] * 2
 
 
-@pytest.mark.parametrize(("name", "expected"), [("hello", OLD), ("shop", [[], []])])
-def test_of_those_that_do_not_say_it_only_copies_of_hello_are_tried(tmp_path: Path, name: str, expected: list[list[str]]) -> None:
+@pytest.mark.parametrize("name", ["hello", "shop"])
+def test_a_name_gives_a_service_no_commands(tmp_path: Path, name: str) -> None:
     (tmp_path / "score.yaml").write_text(SCORE.replace("NAME", name))
-    assert commands(name, tmp_path) == expected
+    assert commands(name, tmp_path) == [[], []]
 
 
 @pytest.mark.parametrize(
@@ -60,7 +70,7 @@ def test_of_those_that_do_not_say_it_only_copies_of_hello_are_tried(tmp_path: Pa
 )
 def test_an_unknown_ends_a_strict_run_only_if_the_check_was_tried(verdict: str, asked: list[str], strict: bool, ends_well: bool) -> None:
     task = TASKS["Check that nothing failed"]
-    evidence = {"results": [{"checks": [{"verdict": "PASS", "asked": ["another"]}, {"verdict": verdict, "asked": asked}]}]}
+    evidence = {"checks": [{"verdict": "PASS", "asked": ["another"]}, {"verdict": verdict, "asked": asked}]}
     conditions = task["ansible.builtin.assert"]["that"]
     held = [evaluate("{{ " + each + " }}", __evidence=evidence, strict=strict, __verdicts=task["vars"]["__verdicts"]) for each in conditions]
     assert all(held) is ends_well
@@ -68,18 +78,22 @@ def test_an_unknown_ends_a_strict_run_only_if_the_check_was_tried(verdict: str, 
 
 @pytest.mark.parametrize(("given", "checks"), [({}, ["rollout"]), ({"rollout": "false"}, []), ({"rollout": "true"}, ["rollout"])])
 def test_pods_are_replaced_unless_the_user_says_no(given: dict[str, str], checks: list[str]) -> None:
-    assert [each for each in evaluate(TASKS["Collect the evidence"]["vars"]["__asked"], **given) if each == "rollout"] == checks
+    assert [each for each in asked(**given) if each == "rollout"] == checks
 
 
-def test_after_a_rollback_the_verdict_is_about_the_image_that_runs() -> None:
-    known = {
-        "__evidence": {"results": [{"item": {"name": name}, "checks": [{"verdict": "PASS"}]} for name in ("hello", "gone")]},
-        "__running": {"services": {"hello": {"image": "here/hello@1"}}},
-        "release_result": {"services": {"hello": {"image": "here/hello@2"}, "gone": {"image": "here/gone@1"}}},
-        "registry_result": {"host": "here"},
-    }
-    statements = evaluate((CHECKOUT / "playbooks/templates/verified.yml.j2").read_text(), slipway={"tree": {}}, slipway_environment="dev", **known)
-    assert [(each["type"], each["images"]) for each in yaml.safe_load(statements)] == [("verified", ["here/hello@1"])]
+def signed_for(*verdicts: tuple[str, str]) -> list[tuple[list[str], bool]]:
+    covered = {"coverage": {"examined": ["answer"], "unexamined": []}, "requests": [], "ca": ""}
+    results = [{"image": image, "verdict": verdict, **covered} for image, verdict in verdicts]
+    statements = verification.statements(environment(results={"registry": {"host": "here"}}), results)
+    return [(statement["images"], statement["fields"]["passed"]) for statement in statements]
+
+
+def test_the_verdict_is_about_the_image_that_runs_if_the_registry_has_it() -> None:
+    assert signed_for(("here/hello@1", "good"), ("", "unknown"), ("there/a@1", "good")) == [(["here/hello@1"], True)]
+
+
+def test_an_unknown_verdict_is_not_signed() -> None:
+    assert signed_for(("here/a@1", "unknown"), ("here/b@1", "bad")) == [(["here/b@1"], False)]
 
 
 @pytest.mark.parametrize(("states", "signed"), [(["deployed"], True), (["deployed", "failed"], True), (["deployed", "pending"], False)])
@@ -87,15 +101,6 @@ def test_no_verdict_is_signed_while_two_versions_run(states: list[str], signed: 
     known = {"__running": {"revisions": [{"status": each} for each in states]}, "__unfinished": PLAY["vars"]["__unfinished"], "slipway": {"tree": {}}}
     known["__synced"] = []
     assert evaluate("{{ " + TASKS["Sign the verdicts"]["when"] + " }}", promotion_signer={}, ansible_check_mode=False, **known) is signed
-
-
-@pytest.mark.parametrize(("other", "signed"), [("PASS", []), ("FAIL", [False])])
-def test_a_failure_that_a_busy_machine_may_have_caused_is_never_signed_as_a_pass(other: str, signed: list[bool]) -> None:
-    checks = [{"verdict": "UNKNOWN", "seen": {"too_busy": True}}, {"verdict": other, "seen": {"too_busy": False}}]
-    known = {"__evidence": {"results": [{"item": {"name": "hello"}, "checks": checks}]}, "__running": {"services": {"hello": {"image": "here/hello@1"}}}}
-    text = (CHECKOUT / "playbooks/templates/verified.yml.j2").read_text()
-    statements = evaluate(text, slipway={"tree": {}}, slipway_environment="dev", registry_result={"host": "here"}, **known)
-    assert [each["fields"]["passed"] for each in yaml.safe_load(statements or "") or []] == signed
 
 
 @pytest.mark.parametrize(("before", "after"), [([], []), (["shop"], []), ([], ["shop"])])

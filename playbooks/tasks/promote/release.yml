@@ -32,7 +32,6 @@
   vars:
     __slipway_doing: verifying
     __images: "{{ __plan.references.values() | list }}"
-    __verification: "{{ lookup('slipway.platform.promotion', 'verification') }}"
   block:
     - name: Attach the descriptions to the images
       slipway.platform.serving_attach:
@@ -44,28 +43,16 @@
     # The promotion is recorded also after a failure, since the service runs.
     - name: Verify the services
       slipway.platform.evidence:
-        kubeconfig: "{{ slipway.kubeconfig }}"
-        namespace: "{{ slipway_namespace }}"
-        store_namespace: "{{ slipway.namespaces.store }}"
-        service: "{{ item }}"
-        url: "{{ release_result.services[item].url }}"
-        ca_file: "{{ ingress_result.ca_file | default(omit) }}"
-        path: "{{ slipway_state_dir }}/evidence"
-        checks: "{{ __promotion.checks }}"
-      loop: "{{ __verification.services }}"
+      module_defaults:
+        slipway.platform.evidence: "{{ lookup('slipway.platform.promotion', 'evidence') }}"
       register: __evidence
       failed_when: false
-
-    # The module has shown the verdicts of the others.
-    - name: Name the services that could not be verified
-      ansible.builtin.debug:
-        msg: "{{ __verification.unjudged }}"
-      when: __verification.unjudged | length > 0
+      when: not __course.pulls
 
     # A cluster that pulls its state runs the version later. verify.yml waits for that, and makes the statements.
     - name: Attach the attestations to the images
       slipway.platform.promotion_statement:
-        statements: "{{ __verification.statements }}"
+        statements: "{{ lookup('slipway.platform.promotion', 'statements') }}"
         releases: "{{ __described.releases }}"
         signer: "{{ __signer }}"
       when: not __course.pulls

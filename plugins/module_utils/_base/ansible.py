@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Callable
+from enum import StrEnum
 from typing import Any, NoReturn, Protocol
 
 from ansible.module_utils.basic import AnsibleModule
@@ -39,7 +40,7 @@ def to_json(result: Any) -> dict[str, Any]:
 def _plain(value: Any) -> Any:
     """Copy a value, with dataclasses as dictionaries. ``dataclasses.asdict`` needs a second for the manifests of 1,000 services."""
     if isinstance(value, str):
-        return value
+        return str(value) if isinstance(value, StrEnum) else value
     if isinstance(value, dict):
         return {key: _plain(item) for key, item in value.items()}
     if isinstance(value, list):

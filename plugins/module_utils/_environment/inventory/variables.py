@@ -53,7 +53,10 @@ _COMMON: Variables = {
     "aws_cluster_environment": ("Common name of the environments that share a cluster.", {}),
     "aws_registry_environment": ("Common name of the environments that share a registry.", {}),
     "observability_more_namespaces": ("Namespaces to observe besides the environment's own, on an existing or shared cluster.", {"elements": "str"}),
-    "promotion_checks": ("Checks after a promotion.", {"like": "evidence.checks", "default": ["network", "admission"]}),
+    "promotion_checks": (
+        "Checks after a promotion, besides C(answer) and C(uptime), which always run.",
+        {"like": "evidence.checks", "default": ["network", "admission"]},
+    ),
 }
 
 # Inputs whose keys the role leaves to a module.

@@ -7,12 +7,12 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields
-from pathlib import PurePath
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import verification
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
@@ -229,25 +229,18 @@ class Promotion:
             "causes": [printable(each) for each in causes],
         }
 
-    def verification(self) -> dict[str, Any]:
-        """Judge the checks after the release. A service that can't be verified counts as failed."""
-        released, results = self._released(), self.progress.evidence.get("results") or ()
-        planned = () if self._pulls else self.progress.plan["references"]
-        unjudged = [f"{each['item']}: {each.get('msg', 'no cause')}" for each in results if "checks" not in each]
-        failed = any(check["verdict"] == "FAIL" for each in results for check in each.get("checks", ()))
-        environment, passed = self.settings.environment, not (unjudged or failed)
-        folder = PurePath(environment.settings.slipway_state_dir).name
-        said: dict[str, dict[str, Any]] = {
-            "deployed": {"release": str(environment.results.of("release").get("revision"))},
-            "verified": {"passed": passed, "evidence": f"{folder}/evidence"},
-        }
-        images, here = list(self.progress.plan["references"].values()), {"environment": environment.name}
-        return {
-            "services": [name for name in planned if released.get(name, {}).get("url")],
-            "unjudged": unjudged,
-            "passed": passed,
-            "statements": [{"type": kind, "images": images, "fields": here | each} for kind, each in said.items()],
-        }
+    def evidence(self) -> dict[str, Any]:
+        """Return the options of the verification after the release."""
+        planned = [] if self._pulls else list(self.progress.plan["references"])
+        return verification.options(self.settings.environment, planned, [*verification.ALWAYS, *self.settings.checks])
+
+    def statements(self) -> list[dict[str, Any]]:
+        """Return what the gates of the next environment ask for. An unknown verdict is not signed."""
+        environment, images = self.settings.environment, self.progress.plan["references"]
+        said = [verification.deployed(environment, list(images.values()))]
+        for verdict in self.progress.evidence.get("verdicts") or ():
+            said += verification.verified(environment, verdict, images[verdict["service"]])
+        return said
 
     def ending(self) -> dict[str, Any]:
         environment, plan = self.settings.environment, self.progress.plan

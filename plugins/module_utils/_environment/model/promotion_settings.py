@@ -58,6 +58,10 @@ class PromotionSettings:
         return list(self._first("promotion_moving_tags", otherwise=[]))
 
     @property
+    def checks(self) -> list[str]:
+        return list(self._first("promotion_checks", otherwise=["network", "admission"]))
+
+    @property
     def others(self) -> list[Mapping[str, Any]]:
         """The environments that gates and status read besides this one."""
         return list(self._first("promotion_environments", otherwise=[]))
@@ -89,7 +93,7 @@ class PromotionSettings:
             "plan_file": self.plan_file,
             "moving_tags": self.moving_tags,
             "environments": self.others,
-            "checks": self._first("promotion_checks", otherwise=["network", "admission"]),
+            "checks": self.checks,
             **self.access,
             "access": self.access,
             "registry": {"host": self.destination, **self.access},

@@ -95,10 +95,11 @@ def check(cluster: Cluster, subject: Subject, url: str, ca_file: Path | None, wa
     since, word, trace = utc_now(), f"verify-{secrets.token_hex(12)}", secrets.token_hex(16)
     answered = observed.send(HttpEndpoint(url, ca_file), {"X-Request-Id": word}, {"traceparent": f"00-{trace}-{secrets.token_hex(8)}-01"})
     counted = cluster.wait(lambda: watch.requests(groups, since) >= answered, _COUNTED_SECONDS, _PAUSE)
-    logged = cluster.wait(lambda: watch.logged(word, since), _LOGGED_SECONDS, _PAUSE)
+    quiet = observed.own_output(cluster, subject) == b""
+    logged = cluster.wait(lambda: watch.logged(word, since), 0 if quiet else _LOGGED_SECONDS, _PAUSE)
     has_logs = logged is not None or any(watch.logged(pod["metadata"]["name"], since - timedelta(days=1)) for pod in subject.pods)
     invented = watch.logged(f"verify-{secrets.token_hex(12)}", since)
-    found = judge.observed(judge.Observed(requests=answered, counted_after=counted, logged_after=logged, has_logs=has_logs, invented=invented, down=()))
+    found = judge.observed(judge.Observed(answered, counted, logged, has_logs, invented, down=(), quiet=quiet))
     facts = {"request_id": word, "requests": answered, "counted_after_seconds": counted, "logged_after_seconds": logged, "target_groups": groups}
     if found.verdict != PASS:
         return found, facts

@@ -30,13 +30,15 @@ class Judgement:
     """A verdict with its reason. UNKNOWN means that the check had no result; it never counts as a pass.
 
     ``tried``: False if the check does not apply to the service. ``stall``: seconds for which a machine has to stall to cause this failure (busy.py);
-    None if it can't.
+    None if it can't. ``gaps``: what it has left out. ``log``: lines of a failing pod, which are shown and not stored.
     """
 
     verdict: str
     reason: str
     tried: bool = True
     stall: float | None = None
+    gaps: tuple[str, ...] = ()
+    log: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -208,7 +208,7 @@ class Observed:
 
     ``has_logs``: any line of the service's pods is stored; None: there is no store to ask. ``invented``: lines were found for an id that nobody sent.
     ``down``: the service's targets that can't be read. ``balanced``: a load balancer or a team's gateway passes the requests, which the metrics then lack.
-    ``counted_after`` then counts until the metrics showed the service's pods.
+    ``counted_after`` then counts until the metrics showed the service's pods. ``quiet``: its pods have written no line.
     """
 
     requests: int
@@ -218,6 +218,7 @@ class Observed:
     invented: bool
     down: tuple[str, ...]
     balanced: bool = False
+    quiet: bool = False
 
 
 def observed(seen: Observed) -> Judgement:
@@ -236,6 +237,8 @@ def observed(seen: Observed) -> Judgement:
         return Judgement(FAIL, f"{counted}, but the service's own metrics can't be read: {', '.join(seen.down)}", stall=TIMEOUT)
     if seen.has_logs is None:
         return Judgement(PASS, f"{counted}; logs were not searched, because observability_loki is not set")
+    if not seen.has_logs and seen.quiet:
+        return Judgement(UNKNOWN, f"{counted}; its pods have written no log line, so there is none to search for")
     if not seen.has_logs:
         return Judgement(FAIL, f"{counted}, but no log line of its pods is stored", stall=ERROR)
     if seen.logged_after is None:

@@ -7,23 +7,22 @@ In the mesh, every ``connect()`` succeeds, so only an answer counts. Policies fi
 
 from __future__ import annotations
 
-import json
 import re
 import secrets
+import socket
+import ssl
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, tools
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CONFIG_MAP, NETWORK_POLICY, POD, Object, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CONFIG_MAP, NETWORK_POLICY, POD, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network, programs
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import network
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
 
 CLAIM = "the pod proves its identity, and refuses plain text and callers that no policy names"
@@ -79,7 +78,8 @@ def _ports(numbers: Sequence[int]) -> str:
     return f"port{'s' if len(numbers) > 1 else ''} {' and '.join(map(str, numbers))}"
 
 
-def check(cluster: Cluster, subject: Subject, python: Sequence[str]) -> tuple[Judgement, dict[str, Any]]:
+def check(cluster: Cluster, subject: Subject, image: str) -> tuple[Judgement, dict[str, Any]]:
+    """``image``: one with BusyBox, for the two pods."""
     if outside := [pod["metadata"]["name"] for pod in subject.pods if is_ready(pod) and not mesh.captured(pod)]:
         return Judgement(FAIL, f"the pod {outside[0]} is outside the mesh; run site.yml, and read its warnings"), {"outside": outside}
     if cluster.client.get(mesh.AUTHORIZATION, subject.namespace, mesh.GATE) is None:  # the check's own policy would then shut out all other callers
@@ -91,26 +91,47 @@ def check(cluster: Cluster, subject: Subject, python: Sequence[str]) -> tuple[Ju
     exempt = sorted(map(int, exceptions["spec"].get("portLevelMtls") or ())) if exceptions else []
 
     def answered(source: Target, tried: Sequence[int]) -> list[int]:
-        found = network.connect(cluster, source, [network.Peer(str(port), address, port, "http") for port in tried], python, answers=True)
+        peers = [network.Peer(str(port), address, port, "http") for port in tried]
+        found = network.connect(cluster, source, peers, answers=True)
         return [int(each["name"]) for each in found if each["answer"]]
 
-    with _probes(cluster, subject, python) as (name, inside, plain_pod):
+    with _probes(cluster, subject, image) as (name, inside, plain_pod):
 
-        def shown() -> Object:
-            asked = json.dumps({"host": address, "port": mesh.TUNNEL, "ca": root, "timeout": network.CONNECT_SECONDS})
-            return dict(read_json(cluster.execute(plain_pod, [*python, "-c", programs.IDENTITY, asked], network.CONNECT_SECONDS + 15), "the pod's answer"))
+        def shown() -> tuple[str, str]:
+            return identity(tools.connect(cluster, plain_pod, address, mesh.TUNNEL), root)
 
-        cluster.wait(lambda: bool(shown()["identity"]) and (not ports or bool(answered(inside, ports))), POLICY_SECONDS, 1.0)
-        certificate, admitted, plain = shown(), answered(inside, ports), answered(plain_pod, ports)
+        cluster.wait(lambda: bool(shown()[0]) and (not ports or bool(answered(inside, ports))), POLICY_SECONDS, 1.0)
+        name_in_certificate, error = shown()
+        admitted, plain = answered(inside, ports), answered(plain_pod, ports)
         cluster.client.delete(mesh.AUTHORIZATION, subject.namespace, name)
         cluster.wait(lambda: not answered(inside, admitted), POLICY_SECONDS, 1.0)
         account = f"ns/{subject.namespace}/sa/{subject.service}"
-        seen = Seen(account, certificate["identity"], certificate["error"], ports, exempt, admitted, plain, answered(inside, admitted))
+        seen = Seen(account, name_in_certificate, error, ports, exempt, admitted, plain, answered(inside, admitted))
     return judge(seen), asdict(seen)
 
 
+def identity(connection: socket.socket, root: str) -> tuple[str, str]:
+    """Return the name in a server's certificate if the CA ``root`` has signed it; otherwise nothing, and the error.
+
+    In TLS 1.3, a server shows its certificate before it refuses a client.
+    """
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.set_alpn_protocols(["h2"])
+    connection.settimeout(network.CONNECT_SECONDS)
+    try:
+        context.load_verify_locations(cadata=root)
+        with context.wrap_socket(connection) as secured:
+            certificate: dict[str, Any] = secured.getpeercert() or {}
+    except OSError as error:
+        return "", f"{type(error).__name__}: {error}"
+    finally:
+        connection.close()
+    return " ".join(value for kind, value in certificate.get("subjectAltName", ()) if kind == "URI"), ""
+
+
 @contextmanager
-def _probes(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterator[tuple[str, Target, Target]]:
+def _probes(cluster: Cluster, subject: Subject, image: str) -> Iterator[tuple[str, Target, Target]]:
     """Start a pod in the mesh and another outside, and admit both to the service. Yield the name of their account and policies, and the two pods."""
     namespace, name, mark = subject.namespace, f"slipway-verify-{secrets.token_hex(4)}", {_MARK: subject.service}
     theirs, ours = subject.deployment["spec"]["selector"], {"matchLabels": mark}
@@ -131,8 +152,7 @@ def _probes(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterat
         ):
             cluster.client.create(kind_of(each), each)
         probes = [TemporaryPod(own, namespace, mark | {mesh.LABEL: side}) for own, side in pods.items()]
-        if not network.start_idle(cluster, subject, python, probes, account=name):
-            raise NotReady(f"the pods {' and '.join(pods)} in {namespace}, which call the service, were not ready within {network.POD_SECONDS:.0f} s")
+        network.start_idle(cluster, subject, image, probes, account=name)
         address = cluster.need(POD, namespace, f"{name}-outside")["status"]["podIP"]
         sources = [{"source": {"serviceAccounts": [f"{namespace}/{name}"]}}, {"source": {"ipBlocks": [address]}}]
         allow = {"action": "ALLOW", "selector": theirs, "rules": [{"from": sources}]}

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check network policies with real connections from the service's pod, and from a pod without policies as a control.
+"""Check network policies with real connections from the services' pods, and from a pod without policies as a control.
 
 The outside address is a pod in a namespace of its own, so no pod has to reach the machine that runs the check.
 """
@@ -8,30 +8,31 @@ The outside address is a pod in a namespace of its own, so no pod has to reach t
 from __future__ import annotations
 
 import base64
-import json
 import secrets
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+import threading
+from collections.abc import Mapping, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import asdict, dataclass
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, pods
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NAMESPACE, NETWORK_POLICY, POD, SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import is_ready
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import condition, is_ready
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import START_SECONDS, Tools
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.secret import uses
 
 CLAIM = "the pod reaches what it needs, and nothing else"
-CONNECT_SECONDS = 5.0
-POD_SECONDS = 60.0
-_IDLE_SECONDS = 300
+CONNECT_SECONDS = 5
+_IDLE_SECONDS = 600
 DENY_SECONDS = 10.0
 # A resource of another type, or that the inventory provides, may speak any protocol, so a connection is enough. These get a message that they answer:
 # an SSLRequest (PostgreSQL protocol §55.2.10) with S or N, PING with PONG or NOAUTH.
@@ -41,6 +42,8 @@ _HTTP = b"GET /.well-known/slipway-verify HTTP/1.0\r\n\r\n"
 IDLE = "free"
 """The container of a pod that only makes connections."""
 _CALLER = {NAME: "free"}
+Tried = list[dict[str, Any]]
+"""For each connection: ``name``, ``answer``, ``error`` and ``seconds``."""
 
 ENTRIES = ("type", "host", "port")  # of a binding; only these are read, and they are not secret
 
@@ -57,27 +60,80 @@ class Peer:
 
 @dataclass(frozen=True)
 class Outside:
-    """The listener: its address and its answer."""
+    """The listener: its address and its answer. ``control``: what a pod without policies got from it."""
 
     peer: Peer
     word: str
+    control: Tried
 
 
-def check(cluster: Cluster, subject: Subject, needed: Sequence[Peer], python: Sequence[str]) -> tuple[Judgement, dict[str, Any]]:
-    """Try the needed peers and the outside address from the service's pod, and the outside address from a pod without policies."""
-    with _free_pods(cluster, subject, python) as (free, outside):
+class Control:
+    """The listener and the pod without policies, which all services of a verification share. Safe for threads."""
+
+    def __init__(self, cluster: Cluster, tools: Tools) -> None:
+        self._cluster, self._tools = cluster, tools
+        self._free = Target(f"slipway-verify-{secrets.token_hex(4)}", "free", IDLE)
+        self._pool, self._lock = ThreadPoolExecutor(1), threading.Lock()
+        self._work: tuple[Future[Outside], Future[Tried]] | None = None
+
+    def begin(self, subject: Subject) -> tuple[Future[Outside], Future[Tried]]:
+        """Return the listener, and what the pod gets from it under a policy that denies everything.
+
+        The first service lends the pods its user and its login to the registry.
+        """
+        with self._lock:
+            if self._work is None:
+                outside = self._pool.submit(self._start, subject)
+                self._work = outside, self._pool.submit(lambda: self._deny(outside.result()))
+            return self._work
+
+    def close(self) -> None:
+        self._pool.shutdown()
+        if self._work:
+            with suppress(SlipwayError):  # the checks have named the error, and the pods end by themselves
+                self._cluster.client.delete(NAMESPACE, None, self._free.namespace)
+
+    def _start(self, subject: Subject) -> Outside:
+        cluster, namespace, image = self._cluster, self._free.namespace, self._tools.image
+        word, port = f"slipway-{secrets.token_hex(8)}", 20000 + secrets.randbelow(10000)  # no policy names the port
+        cluster.client.create(NAMESPACE, NAMESPACE.manifest(namespace))
+        for entry in subject.deployment["spec"]["template"]["spec"].get("imagePullSecrets", []):
+            secret = cluster.need(SECRET, subject.namespace, entry["name"])
+            copied = SECRET.manifest(entry["name"], namespace, type=secret["type"], data=secret["data"])
+            cluster.client.create(SECRET, copied)
+        both = [TemporaryPod("free", namespace, _CALLER), TemporaryPod("outside", namespace)]
+        start_idle(cluster, subject, image, both, busy={"outside": programs.listen(port, word)})
+        address = cluster.need(POD, namespace, "outside")["status"]["podIP"]
+        listener = Outside(Peer("outside", address, port, "outside"), word, [])
         # A pod is ready before its program listens.
-        cluster.wait(lambda: _answered(connect(cluster, free, [outside.peer], python, 1.0), outside), DENY_SECONDS, 0.5)
-        meshed = any(map(mesh.captured, subject.pods[:1]))
-        inside = connect(cluster, subject.target, [*needed, outside.peer], python, answers=meshed)
-        control = connect(cluster, free, [outside.peer], python)
-        denied = control
-        if _answered(control, outside):
-            deny_all = TemporaryPod("deny-all", free.namespace).policy({"matchLabels": _CALLER}, ingress=[], egress=[])
-            cluster.client.create(NETWORK_POLICY, deny_all)
-            # A policy needs a moment to reach the node. If the cluster does not enforce policies, this waits until the deadline.
-            cluster.wait(lambda: not _answered(connect(cluster, free, [outside.peer], python, 1.0), outside), DENY_SECONDS, 0.5)
-            denied = connect(cluster, free, [outside.peer], python, 2.0)
+        cluster.wait(lambda: _answered(connect(cluster, self._free, [listener.peer], 1), listener), DENY_SECONDS, 0.5)
+        return Outside(listener.peer, word, connect(cluster, self._free, [listener.peer]))
+
+    def _deny(self, outside: Outside) -> Tried:
+        cluster, free = self._cluster, self._free
+        if not _answered(outside.control, outside):
+            return outside.control
+        deny_all = TemporaryPod("deny-all", free.namespace).policy({"matchLabels": _CALLER}, ingress=[], egress=[])
+        cluster.client.create(NETWORK_POLICY, deny_all)
+        # A policy needs a moment to reach the node. Where none is enforced, this waits until the deadline.
+        cluster.wait(lambda: not _answered(connect(cluster, free, [outside.peer], 1), outside), DENY_SECONDS, 0.5)
+        return connect(cluster, free, [outside.peer], 2)
+
+
+def check(
+    cluster: Cluster,
+    subject: Subject,
+    needed: Sequence[Peer],
+    tools: Tools,
+    shared: Control,
+) -> tuple[Judgement, dict[str, Any]]:
+    """Try the needed peers and the outside address from the service's pod, and compare that with the control."""
+    pod = subject.pod
+    listener, under_denial = shared.begin(subject)
+    source = tools.beside(pod).target
+    outside, meshed = listener.result(), mesh.captured(pod)
+    inside = connect(cluster, source, [*needed, outside.peer], answers=meshed)
+    control, denied = outside.control, under_denial.result()
     seen = {"outside": asdict(outside.peer), "from_service": inside, "from_free_pod": control, "from_denied_pod": denied}
     tried = list(zip(needed, inside, strict=False))
     unsure = [peer for peer, result in tried if meshed and peer.type == "provided" and peer.name not in GREETING and not result["answer"]]
@@ -115,51 +171,50 @@ def _greeting(peer: Peer, answers: bool) -> bytes:
 
 
 def connect(
-    cluster: Cluster, target: Target, peers: Sequence[Peer], python: Sequence[str], timeout: float = CONNECT_SECONDS, answers: bool = False
-) -> list[dict[str, Any]]:
-    """Try the peers from a pod. With ``answers``, a bare connection counts for none of them."""
-    asked = [{"name": p.name, "host": p.host, "port": p.port, "send": _greeting(p, answers).hex(), "timeout": timeout} for p in peers]
-    printed = cluster.execute(target, [*python, "-c", programs.CONNECT, json.dumps(asked)], timeout * len(asked) + 15)
-    return [read_json(line, "the pod's answer") for line in printed.splitlines()]
+    cluster: Cluster,
+    source: Target,
+    peers: Sequence[Peer],
+    timeout: int = CONNECT_SECONDS,
+    answers: bool = False,
+) -> Tried:
+    """Try the peers at once, from a container with BusyBox. With ``answers``, a bare connection counts for none."""
+    arguments: list[str] = []
+    for number, peer in enumerate(peers):
+        arguments += [str(number), peer.host, str(peer.port), programs.escaped(_greeting(peer, answers)), str(timeout)]
+    printed = cluster.execute(source, programs.shell(programs.CONNECT, *arguments), 2 * timeout + 15)
+    lines = {number: rest for number, _, rest in (line.partition(" ") for line in printed.splitlines())}
+    if len(lines) != len(peers):
+        raise CommandFailed(f"{source} has told the result of {len(lines)} of {len(peers)} connections")
+    return [_tried(peer, lines[str(number)], timeout) for number, peer in enumerate(peers)]
 
 
-@contextmanager
-def _free_pods(cluster: Cluster, subject: Subject, python: Sequence[str]) -> Iterator[tuple[Target, Outside]]:
-    """Create a caller and a listener with the service's image, in a temporary namespace without policies."""
-    word, port = f"slipway-{secrets.token_hex(8)}", 20000 + secrets.randbelow(10000)  # no policy names the port
-    namespace = f"slipway-verify-{secrets.token_hex(4)}"
-    cluster.client.create(NAMESPACE, NAMESPACE.manifest(namespace))
-    try:
-        for entry in subject.deployment["spec"]["template"]["spec"].get("imagePullSecrets", []):
-            secret = cluster.need(SECRET, subject.namespace, entry["name"])
-            copied = SECRET.manifest(entry["name"], namespace, type=secret["type"], data=secret["data"])
-            cluster.client.create(SECRET, copied)
-        pods = [TemporaryPod("free", namespace, _CALLER), TemporaryPod("outside", namespace)]
-        if not start_idle(cluster, subject, python, pods, busy={"outside": [programs.LISTEN, str(port), word]}):
-            raise NotReady(f"the pods free and outside in {namespace} were not ready within {POD_SECONDS:.0f} s")
-        address = cluster.need(POD, namespace, "outside")["status"]["podIP"]
-        yield Target(namespace, "free", IDLE), Outside(Peer("outside", address, port, "outside"), word)
-    finally:
-        cluster.client.delete(NAMESPACE, None, namespace)
+def _tried(peer: Peer, line: str, timeout: int) -> dict[str, Any]:
+    began, ended, said = line.split(" ", 2)
+    seconds = round(float(ended) - float(began), 2)
+    if said.startswith("answer "):
+        return {"name": peer.name, "answer": said.removeprefix("answer ") or "?", "error": "", "seconds": seconds}
+    error = "TimeoutError: timed out" if seconds > timeout - 0.1 else said
+    return {"name": peer.name, "answer": "", "error": error, "seconds": seconds}
 
 
 def start_idle(
     cluster: Cluster,
     subject: Subject,
-    python: Sequence[str],
-    pods: Sequence[TemporaryPod],
+    image: str,
+    idle: Sequence[TemporaryPod],
     account: str = "",
     busy: Mapping[str, Sequence[str]] | None = None,
-) -> bool:
-    """Start pods with the service's image that only wait. Return whether all of them became ready in time.
+) -> None:
+    """Start pods with BusyBox that only wait. Raise ``NotReady`` as soon as it is certain that one will not start.
 
-    ``busy``: by the name of a pod, the program and arguments that it runs instead.
+    ``busy``: by the name of a pod, the command that it runs instead.
     """
     template = subject.deployment["spec"]["template"]["spec"]
     container = {
         "name": IDLE,
-        "image": subject.container["image"],
-        "securityContext": subject.container.get("securityContext", {}),
+        "image": image,
+        "workingDir": "/",
+        "securityContext": RESTRICTED_CONTAINER,
         "resources": {"requests": {"cpu": "10m", "memory": "32Mi"}, "limits": {"memory": "64Mi"}},
     }
     spec = {
@@ -167,11 +222,20 @@ def start_idle(
         "securityContext": template.get("securityContext", {}),
         **({"serviceAccountName": account} if account else {}),
     }
-    for each in pods:
-        command = [*python, "-c", *(busy or {}).get(each.name, [programs.IDLE])]
-        cluster.client.create(POD, each.pod(_IDLE_SECONDS, spec | {"containers": [container | {"command": command}]}))
+    for pod in idle:
+        command = list((busy or {}).get(pod.name, programs.IDLE))
+        cluster.client.create(POD, pod.pod(_IDLE_SECONDS, spec | {"containers": [container | {"command": command}]}))
+    # Each pod gets its look, so that the second one's failure does not wait for the first.
+    if cluster.wait(lambda: min(_has_started(cluster, pod) for pod in idle), START_SECONDS, 0.3) is None:
+        names = " and ".join(pod.name for pod in idle)
+        raise NotReady(f"the pods {names} in {idle[0].namespace} were not ready within {START_SECONDS:.0f} s")
 
-    def ready() -> bool:
-        return all(is_ready(cluster.need(POD, each.namespace, each.name)) for each in pods)
 
-    return cluster.wait(ready, POD_SECONDS, 0.3) is not None
+def _has_started(cluster: Cluster, pod: TemporaryPod) -> bool:
+    live = cluster.need(POD, pod.namespace, pod.name)
+    cause = pods.stuck(live)
+    if pods.unschedulable(live) and cluster.client.kind("karpenter.sh/v1", "NodePool") is None:
+        cause = f"no node can run it: {condition(live, 'PodScheduled').get('message', '')}"
+    if cause:
+        raise NotReady(f"the pod {pod.namespace}/{pod.name} of the check can't start: {cause}")
+    return is_ready(live)

@@ -10,6 +10,8 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import FAILURES, HttpEndpoint
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
@@ -30,6 +32,8 @@ _REMEMBERED = "1h"
 """A failed scrape ends a series. If it returns within this time, its earlier requests are not taken for new ones."""
 LOGGED_SECONDS = 30.0
 TRACED_SECONDS = 30.0
+_TAIL = 2000
+_Logs = logs.VictoriaLogs | logs.Loki
 # By default, SDKs of OpenTelemetry send spans every 5 seconds.
 SPANS_SECONDS = 8.0
 GATEWAY = "gateway"
@@ -54,7 +58,8 @@ def check(
     pods = [pod["metadata"]["name"] for pod in subject.pods]
     used = f'count(container_memory_working_set_bytes{{namespace="{subject.namespace}",pod=~"{"|".join(pods)}"}})'
     counted = cluster.wait(lambda: counter() >= answered if counter else metrics.value(used) > 0, COUNTED_SECONDS, 1.0)
-    logged = cluster.wait(lambda: lines.has_word(word), LOGGED_SECONDS, 1.0) if lines else None
+    written = own_output(cluster, subject) if lines else None
+    logged = _logged(cluster, lines, word, written, pods) if lines else None
     seen = judge.Observed(
         requests=answered,
         counted_after=counted,
@@ -63,6 +68,7 @@ def check(
         invented=lines.has_word(f"verify-{secrets.token_hex(12)}") if lines else False,
         down=_down(cluster, metrics, subject, result["targets"]),
         balanced=balanced,
+        quiet=written == b"",
     )
     judgement = judge.observed(seen)
     facts = {"request_id": word, "requests": answered, "counted_after_seconds": counted, "logged_after_seconds": logged, "down": seen.down}
@@ -73,6 +79,25 @@ def check(
     traced = _traced(cluster, traces, trace, set(behind))
     found = judge.traced(traced)
     return replace(found, reason=f"{judgement.reason}; {found.reason}"), {**facts, "trace_id": trace, **asdict(traced)}
+
+
+def own_output(cluster: Cluster, subject: Subject) -> bytes | None:
+    """Return the last lines that the service's containers have written; None if older ones may hide a request."""
+    places = [(pod["metadata"]["name"], own["name"]) for pod in subject.pods for own in pod["spec"]["containers"]]
+    try:
+        tails = [cluster.client.output(subject.namespace, *place, MIB, {"tailLines": str(_TAIL)}) for place in places]
+    except SlipwayError:
+        return None
+    is_whole = all(len(tail) < MIB and tail.count(b"\n") < _TAIL for tail in tails)
+    return b"".join(tails) if is_whole else None
+
+
+def _logged(cluster: Cluster, lines: _Logs, word: str, written: bytes | None, pods: Sequence[str]) -> float | None:
+    """Wait for the word in the stored logs, but not for what the pods have never written."""
+    if written is None or word.encode() in written:
+        return cluster.wait(lambda: lines.has_word(word), LOGGED_SECONDS, 1.0)
+    cluster.wait(lambda: not written or lines.has_pods(pods), LOGGED_SECONDS, 1.0)
+    return 0.0 if lines.has_word(word) else None
 
 
 def is_balanced(result: Mapping[str, Any]) -> bool:

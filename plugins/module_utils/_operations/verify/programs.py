@@ -1,79 +1,77 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Small programs that run inside pods, with the Python of the image. Their input and output are JSON."""
+"""Scripts for the shell of BusyBox, which the checks bring into pods. Values reach them as arguments, never as code."""
 
 from __future__ import annotations
 
-CONNECT = """
-import json, socket, sys, time
-for probe in json.loads(sys.argv[1]):
-    started, answer, error = time.monotonic(), b"", ""
-    try:
-        with socket.create_connection((probe["host"], probe["port"]), timeout=probe["timeout"]) as connection:
-            connection.sendall(bytes.fromhex(probe["send"]))
-            answer = connection.recv(64) if probe["send"] else b"connected"
-    except OSError as failure:
-        error = type(failure).__name__ + ": " + str(failure)
-    print(json.dumps({"name": probe["name"], "answer": answer.decode("ascii", "replace"), "error": error, "seconds": round(time.monotonic() - started, 3)}))
-"""
-"""Argument: [{name, host, port, send (hex), timeout (s)}]. Prints a JSON object per line: name, answer, error, seconds.
+import shlex
+from collections.abc import Sequence
 
-With nothing to send, a connection is enough.
+# nc gives it the connection as its input and output. Arguments: the greeting in printf's escapes, and seconds.
+_TALK = """[ "$0" ] || { echo "answer connected" >&2; exit; }
+printf "$0"
+IFS= read -r -n 1 -t "$1" first || { echo "no answer" >&2; exit; }
+IFS= read -r -n 63 -t 0.2 rest
+printf 'answer %s' "$first$rest" >&2
 """
-
-LISTEN = """
-import socket, sys
-both = socket.has_dualstack_ipv6()
-family = socket.AF_INET6 if both else socket.AF_INET
-server = socket.create_server(("", int(sys.argv[1])), family=family, dualstack_ipv6=both)
-while True:
-    try:
-        with server.accept()[0] as connection:
-            connection.settimeout(1)
-            connection.sendall(sys.argv[2].encode())
-            connection.recv(1024)
-    except OSError:
-        pass
+CONNECT = f"""talk={shlex.quote(_TALK)}
+try() {{
+  read -r began _ </proc/uptime
+  said=$(busybox nc -w "$5" "$2" "$3" -e busybox sh -c "$talk" "$4" "$5" 2>&1 </dev/null | busybox tr -cd ' -~')
+  read -r ended _ </proc/uptime
+  printf '%s %s %s %s\\n' "$1" "$began" "$ended" "$said"
+}}
+while [ $# -gt 0 ]; do
+  try "$1" "$2" "$3" "$4" "$5" &
+  shift 5
+done
+wait
 """
-"""Arguments: a port and a word. Answers every connection with the word."""
+"""Tries all servers at the same time. Five arguments for each: a number, host, port, greeting and whole seconds.
 
-IDENTITY = """
-import json, socket, ssl, sys
-asked, identity, error = json.loads(sys.argv[1]), "", ""
-context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-context.check_hostname = False
-context.load_verify_locations(cadata=asked["ca"])
-context.set_alpn_protocols(["h2"])
-try:
-    with context.wrap_socket(socket.create_connection((asked["host"], asked["port"]), timeout=asked["timeout"])) as connection:
-        identity = " ".join(value for kind, value in connection.getpeercert().get("subjectAltName", ()) if kind == "URI")
-except OSError as failure:
-    error = type(failure).__name__ + ": " + str(failure)
-print(json.dumps({"identity": identity, "error": error}))
-"""
-"""Argument: {host, port, ca (PEM), timeout (s)}. Prints {identity, error}. In TLS 1.3, a server shows its certificate before it refuses a client."""
-
-DIGEST = """
-import hashlib, hmac, json, os, sys
-asked = json.loads(sys.stdin.readline())
-def keyed(value):
-    return hmac.new(bytes.fromhex(asked["salt"]), value, hashlib.sha256).hexdigest()
-found = {}
-for name, path in asked["files"].items():
-    try:
-        with open(path, "rb") as file:
-            found[name] = keyed(file.read())
-    except OSError as error:
-        found[name] = None
-for name, variable in asked["variables"].items():
-    value = os.environ.get(variable)
-    found[name] = None if value is None else keyed(value.encode())
-print(json.dumps(found))
-"""
-"""First line of standard input: {salt (hex), files: {name: path}, variables: {name: variable}}. Prints {name: HMAC-SHA256 (hex) or null}, but never a value.
-
-The salt is not an argument, because the API server's audit log contains arguments.
+Prints a line for each: the number, the times of begin and end, and ``answer TEXT`` or an error.
 """
 
-IDLE = "import signal; signal.sigwait([signal.SIGTERM])"
-"""Does nothing until SIGTERM."""
+_DIGEST = """IFS= read -r _slipway_salt
+_slipway_value() {
+  if [ "$1" = file ]; then
+    _slipway cat "$2"
+  else
+    _slipway awk 'BEGIN { if (!(ARGV[1] in ENVIRON)) exit 1; printf "%s", ENVIRON[ARGV[1]] }' "$2"
+  fi
+}
+while [ $# -gt 0 ]; do
+  if _slipway_value "$1" "$2" >/dev/null 2>&1; then
+    { printf %s "$_slipway_salt"; _slipway_value "$1" "$2"; } | _slipway sha256sum
+  else
+    echo none
+  fi
+  shift 2
+done
+"""
+
+IDLE = ("busybox", "sleep", "3600")
+
+
+def shell(script: str, *arguments: str) -> list[str]:
+    return ["busybox", "sh", "-c", script, "slipway", *arguments]
+
+
+def escaped(data: bytes) -> str:
+    """Write bytes for printf, because no argument can have a zero."""
+    return "".join(f"\\{byte:03o}" for byte in data)
+
+
+def listen(port: int, word: str) -> list[str]:
+    """Return a command that answers every connection with the word."""
+    answer = ["busybox", "sh", "-c", 'echo "$0"; read -r -t 1 _', word]
+    return ["busybox", "nc", "-ll", "-p", str(port), "-e", *answer]
+
+
+def digest(busybox: Sequence[str], places: Sequence[tuple[str, str]]) -> list[str]:
+    """Return a command that prints, for each ``file`` or ``variable``, the SHA-256 of salt and value, or ``none``.
+
+    The salt is the first line of its input, because the API server's audit log contains arguments.
+    """
+    script = f'_slipway() {{ {shlex.join(busybox)} "$@"; }}\n{_DIGEST}'
+    return [*busybox, "sh", "-c", script, "slipway", *(word for place in places for word in place)]

@@ -1,32 +1,40 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the checks of a service one by one. Each produces a record of evidence, even if it could not be carried out."""
+"""Run the checks of all services side by side. Each produces a record of evidence, even if it could not be carried out.
+
+Checks that would disturb each other keep an order: see ``_Run.all``.
+"""
 
 from __future__ import annotations
 
-import shlex
+import re
 import time
-from collections.abc import Callable, Mapping
-from contextlib import AbstractContextManager, nullcontext
-from dataclasses import asdict, dataclass, field
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractContextManager, closing, nullcontext
+from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.endpoint import curl_arguments
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp, utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Verdict, attention
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Load
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import SERVICE_NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
-from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.server import Address
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import Tools
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, requests
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import (
     admission,
+    answer,
     busy,
     cloudwatch,
+    described,
     evidence,
     mesh,
     network,
@@ -34,93 +42,54 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
     readiness,
     rollout,
     secret,
+    uptime,
+    verdict,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import UNKNOWN, Evidence, Judgement
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Evidence, Judgement
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.request import Request
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.verdict import ANSWER, UPTIME, Verification
 
-Say = Callable[[str], None]
-_CLAIMS = {
-    "readiness": readiness.CLAIM,
-    "network": network.CLAIM,
-    "mesh": mesh.CLAIM,
-    "secrets": secret.CLAIM,
-    "admission": admission.CLAIM,
-    "observability": observed.CLAIM,
-    "rollout": rollout.CLAIM,
-}
+Watch = Callable[[], AbstractContextManager[busy.Strain]]
+Outcome = tuple[Judgement, dict[str, Any]]
+"""A judgement, and the observations."""
+
 _NOT_TRIED = {"readiness": readiness.NOT_TRIED, "observability": observed.NOT_TRIED, "rollout": rollout.NOT_TRIED}
 _BY_URL = ("readiness", "observability", "rollout")
 _AT_THE_LOGIN = "; the company's login answered, because the check has no account for the service behind it"
 _SYNCED = "not tried: the pods run files that `watch` has synced, and their probes are off"
-DEFAULT = ("readiness", "network", "secrets", "admission")
-CHECKS = (*DEFAULT, "mesh", "observability", "rollout")
-
-
-@dataclass(frozen=True)
-class Request:
-    """The service to verify, the checks, and the folder for the evidence."""
-
-    kubeconfig: Path
-    namespace: str
-    service: str
-    url: str
-    ca_file: Path | None
-    checks: tuple[str, ...]
-    peers: tuple[network.Peer, ...]  # in addition to its bindings
-    store_namespace: str
-    python: tuple[str, ...]
-    break_command: tuple[str, ...]
-    restore_command: tuple[str, ...]
-    folder: Path
-    observability: Mapping[str, Any] = field(default_factory=dict)  # the role's result
-    calls: tuple[str, ...] = ()
-    guarded: bool = False
-    aws_profile: str = ""
-
-    @classmethod
-    def from_params(cls, params: Mapping[str, Any]) -> Request:
-        return cls(
-            kubeconfig=Path(params["kubeconfig"]),
-            namespace=params["namespace"],
-            service=params["service"],
-            url=params["url"],
-            ca_file=Path(params["ca_file"]) if params["ca_file"] else None,
-            checks=tuple(name for name in CHECKS if name in params["checks"]),
-            peers=tuple(network.Peer(**peer) for peer in params["peers"]),
-            store_namespace=params["store_namespace"],
-            python=tuple(params["python"]),
-            break_command=tuple(params["break_command"]),
-            restore_command=tuple(params["restore_command"]),
-            folder=Path(params["path"]),
-            observability=params["observability"],
-            calls=tuple(params["calls"]),
-            guarded=params["guarded"],
-            aws_profile=params.get("aws_profile", ""),
-        )
-
-    def asks_cloudwatch(self, check: str) -> bool:
-        return check == "observability" and "cloudwatch" in self.observability
-
-    def tries(self, check: str) -> bool:
-        """Return whether a check can run: the readiness check needs its commands, the observability check a URL and metrics, and the rollout check a URL."""
-        if check == "observability":
-            return bool(self.url and (self.asks_cloudwatch(check) or Address.of(self.observability, "prometheus")))
-        if check == "rollout":
-            return bool(self.url)
-        return check != "readiness" or bool(self.break_command and self.restore_command)
+_FAILING = "not tried, because the service does not answer"
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[\sA-Za-z0-9+/=]+-----END CERTIFICATE-----\n?")
+_LONGEST_CA = 8192
+_AT_ONCE = 16
+_UNDER_LOAD = 4
+"""Services whose readiness is broken at the same time. The clients of each need a share of this machine."""
 
 
 @dataclass(frozen=True)
 class Result:
-    """The records, a table of them for a terminal, and the number of each verdict. ``changed`` is False, because all changes are undone."""
+    """The records, a table of them for a terminal, and the number of each verdict.
+
+    ``verdicts``: one for each service. ``changed`` is False, because all changes are undone.
+    """
 
     checks: tuple[Evidence, ...]
     table: tuple[str, ...]
     counts: dict[str, int] = field(default_factory=dict)
     findings: list[dict[str, Any]] = field(default_factory=list)
+    verdicts: tuple[Verification, ...] = ()
 
     @property
     def changed(self) -> bool:
         return False
+
+
+@dataclass(frozen=True)
+class _Checked:
+    """``excused``: it has failed, but the machine was busy enough to cause that."""
+
+    record: Evidence
+    judgement: Judgement
+    excused: bool
 
 
 def connect(kubeconfig: Path) -> Cluster:
@@ -129,130 +98,198 @@ def connect(kubeconfig: Path) -> Cluster:
 
 
 def verify(
-    request: Request,
+    wanted: Sequence[Request],
     cluster: Cluster,
-    say: Say = lambda _: None,
+    say: Progress = lambda _: None,
     now: Callable[[], datetime] = utc_now,
-    watch: Callable[[], AbstractContextManager[busy.Strain]] = lambda: nullcontext(busy.Strain()),
+    watch: Watch = lambda: nullcontext(busy.Strain()),
+    image: str = "",
 ) -> Result:
-    """Run the checks. Write a record of each, and return them all. ``watch`` measures how busy the machine is."""
-    uid = cluster.uid
-    records = []
-    for name in request.checks:
-        at, started = stamp(now()), cluster.clock()
-        with watch() as strain:
-            found, seen, images = _check(name, request, cluster, say, at)
-        judgement = busy.excuse(found, strain)
+    """Run the checks. Write a record of each, and return them all.
+
+    ``watch`` measures how busy the machine is. ``image``: one with BusyBox, or empty for that of PostgreSQL.
+    """
+    sees_processes = any("secrets" in request.checks for request in wanted)
+    with closing(Tools(cluster, image, sees_processes)) as tools:
+        run = _Run(wanted, cluster, tools, say, now, watch, image)
+        run.all()
+    records = [run.checked[request.service][name].record for request in wanted for name in request.checks]
+    verdicts = tuple(run.verdict(request) for request in wanted if ANSWER in request.checks or UPTIME in request.checks)
+    for doubt in (verification for verification in verdicts if verification.verdict is Verdict.UNKNOWN):
+        say(f"{UNKNOWN:8}{doubt.service} is not verified, and gets no signed pass: {doubt.reason}")
+    findings = attention(evidence.findings(records))
+    return Result(tuple(records), tuple(evidence.table(records)), evidence.count(records), findings, verdicts)
+
+
+def _own_ca(ca_file: Path | None) -> str:
+    """Return the certificates of an environment's own CA, which the next one lacks. Leave out a whole bundle."""
+    try:
+        text = ca_file.read_text() if ca_file else ""
+    except (OSError, ValueError):
+        return ""
+    certificates = "".join(_CERTIFICATE.findall(text))
+    return certificates if len(certificates) <= _LONGEST_CA else ""
+
+
+def _side_by_side(work: Sequence[Callable[[], object]], at_once: int = _AT_ONCE) -> None:
+    with ThreadPoolExecutor(at_once) as pool:
+        for future in [pool.submit(task) for task in work]:
+            future.result()
+
+
+class _Run:
+    def __init__(
+        self,
+        wanted: Sequence[Request],
+        cluster: Cluster,
+        tools: Tools,
+        say: Progress,
+        now: Callable[[], datetime],
+        watch: Watch,
+        image: str,
+    ) -> None:
+        self._wanted, self._cluster, self._tools, self._image = wanted, cluster, tools, image
+        self._say, self._now, self._watch = say, now, watch
+        self._uid = cluster.uid
+        self._control = network.Control(cluster, tools)
+        self._routing = cache(partial(asking.routing_objects, cluster.client))
+        self._admission = cache(partial(admission.check, cluster))
+        self._requests: dict[str, list[requests.Request]] = {}
+        self._images: dict[str, str] = {}
+        self.checked: dict[str, dict[str, _Checked]] = {request.service: {} for request in wanted}
+
+    def all(self) -> None:
+        """The mesh's check adds policies, and the rollout's replaces pods, so they follow the others."""
+        together = [partial(self._together, name) for name in (UPTIME, "network", "secrets")]
+        with closing(self._control):
+            _side_by_side([*together, partial(self._together, "admission", 1), self._with_requests])
+        self._together("mesh")
+        self._together("rollout", 1)
+
+    def _with_requests(self) -> None:
+        """The clients of the readiness check would fill the counter for which the observability check waits."""
+        self._together(ANSWER)
+        self._together("observability")
+        breaking = [request for request in self._wanted if "readiness" in request.checks]
+        tried: dict[str, _Checked] = {}
+
+        def try_once(request: Request) -> None:
+            tried[request.service] = self._check("readiness", request)
+
+        _side_by_side([partial(try_once, request) for request in breaking], _UNDER_LOAD)
+        had_company = sum(checked.judgement.tried for checked in tried.values()) > 1
+        for request in breaking:
+            first = tried[request.service]
+            # A service may have suffered from the broken pod of another one.
+            is_in_doubt = had_company and first.judgement.tried and first.judgement.verdict != PASS
+            self._keep(request, self._check("readiness", request) if is_in_doubt else first)
+
+    def _together(self, name: str, at_once: int = _AT_ONCE) -> None:
+        def check(request: Request) -> None:
+            self._keep(request, self._check(name, request))
+
+        _side_by_side([partial(check, request) for request in self._wanted if name in request.checks], at_once)
+
+    def verdict(self, request: Request) -> Verification:
+        service, checked = request.service, self.checked[request.service]
+        judgements = {name: checked[name].judgement for name in request.checks}
+        excused = [name for name in request.checks if checked[name].excused]
+        image, sent = self._images.get(service, ""), self._requests.get(service, ())
+        verification = verdict.of(service, image, judgements, excused, sent)
+        return replace(verification, ca=_own_ca(request.ca_file)) if sent else verification
+
+    # -- a single check
+
+    def _check(self, name: str, request: Request) -> _Checked:
+        at, started = stamp(self._now()), self._cluster.clock()
+        images: tuple[str, ...] = ()
+        with self._watch() as strain:
+            try:
+                subject = None if name == "admission" else self._subject(request)
+                images = subject.images if subject else ()
+                request = self._addressed(request) if name in (ANSWER, *_BY_URL) else request
+                first, seen = self._judge(name, request, subject, at) if subject else self._admission(request.namespace)
+            except LeaseLost:
+                raise
+            except SlipwayError as error:  # it shows nothing about the service
+                first = Judgement(UNKNOWN, f"the check could not be carried out: {error.message}", request.tries(name))
+                seen = {"error": error.facts}
+        judgement = busy.excuse(first, strain)
         record = Evidence(
             check=name,
             subject=f"{request.namespace}/{request.service}",
-            claim=_claim(name, request),
+            claim=described.claim(name, request),
             verdict=judgement.verdict,
             reason=judgement.reason + (_AT_THE_LOGIN if request.guarded and judgement.tried and name in _BY_URL else ""),
             at=at,
-            seconds=round(cluster.clock() - started, 2),
-            cluster=uid,
+            seconds=round(self._cluster.clock() - started, 2),
+            cluster=self._uid,
             images=images,
-            asked=_asked(name, request) if judgement.tried else (),
-            seen=seen | {"machine": asdict(strain), "too_busy": judgement != found},
-            replay=_replay(name, request) if judgement.tried else (),
+            asked=described.asked(name, request) if judgement.tried else (),
+            seen=seen | {"machine": asdict(strain), "too_busy": judgement != first},
+            replay=described.replay(name, request, self._image) if judgement.tried else (),
         )
+        return _Checked(record, judgement, judgement != first)
+
+    def _keep(self, request: Request, checked: _Checked) -> None:
+        record = checked.record
+        self.checked[request.service][record.check] = checked
         evidence.write(request.folder, record)
-        say(f"{record.verdict:8}{name} of {request.service}: {record.reason}")
-        records.append(record)
-    return Result(tuple(records), tuple(evidence.table(records)), evidence.count(records), attention(evidence.findings(records)))
+        self._say(f"{record.verdict:8}{record.check} of {request.service}: {record.reason}")
+        for line in checked.judgement.log:
+            self._say(f"{'':10}{request.service} | {line}")
 
+    def _subject(self, request: Request) -> Subject:
+        subject = Subject.of(self._cluster, request.namespace, request.service)
+        self._images.setdefault(request.service, subject.container["image"])
+        return subject
 
-def _check(name: str, request: Request, cluster: Cluster, say: Say, at: str) -> tuple[Judgement, dict[str, Any], tuple[str, ...]]:
-    """Return the judgement, the observations and the images. An error shows nothing about the service, so its verdict is UNKNOWN."""
-    images: tuple[str, ...] = ()
-    try:
-        if name == "admission":
-            return *admission.check(cluster, request.namespace), images
-        subject = Subject.of(cluster, request.namespace, request.service)
-        images = subject.images
+    def _addressed(self, request: Request) -> Request:
+        """Read the service's requests from the cluster. Without a URL, the first that should succeed gives one."""
+        service = request.service
+        if service not in self._requests and (ANSWER in request.checks or not request.url):
+            deployment = self._cluster.need(DEPLOYMENT, request.namespace, service)
+            self._requests[service] = requests.of(deployment, self._routing(request.namespace), request.https_port)
+        usable = [own.url for own in self._requests.get(service, ()) if own.status < 400 and own.https_port]
+        return request if request.url or not usable else replace(request, url=usable[0])
+
+    def _judge(self, name: str, request: Request, subject: Subject, at: str) -> Outcome:
         if any(map(labels.is_synced, subject.pods)):
-            return Judgement(UNKNOWN, _SYNCED, tried=False), {}, images
+            return Judgement(UNKNOWN, _SYNCED, tried=False), {}
         if not request.tries(name):
-            return Judgement(UNKNOWN, _NOT_TRIED[name], tried=False), {}, images
-        return *_carry_out(name, request, cluster, subject, say, at), images
-    except SlipwayError as error:
-        return Judgement(UNKNOWN, f"the check could not be carried out: {error.message}", request.tries(name)), {"error": error.facts}, images
+            return Judgement(UNKNOWN, _NOT_TRIED[name], tried=False), {}
+        answered = self.checked[request.service].get(ANSWER)
+        if name in _BY_URL and answered and answered.judgement.verdict == FAIL:
+            return Judgement(UNKNOWN, _FAILING, tried=False), {}
+        if name in _BY_URL:
+            return self._with_clients(name, request, subject, at)
+        return self._in_pods(name, request, subject)
 
+    def _in_pods(self, name: str, request: Request, subject: Subject) -> Outcome:
+        cluster, tools = self._cluster, self._tools
+        if name == ANSWER:
+            clock = Clock(cluster.clock, cluster.sleep, self._now)
+            asker = asking.Asker(cluster, request.namespace, request.ca_file, tools, clock, self._say)
+            return answer.check(asker, request.service, self._requests[request.service])
+        if name == UPTIME:
+            return uptime.check(cluster, subject, self._now, self._say)
+        if name == "mesh":
+            return mesh.check(cluster, subject, tools.image)
+        if name == "network":
+            needed = [*network.bound(cluster, subject), *request.peers]
+            return network.check(cluster, subject, needed, tools, self._control)
+        return secret.check(cluster, subject, request.store_namespace, tools)
 
-def _carry_out(name: str, request: Request, cluster: Cluster, subject: Subject, say: Say, at: str) -> tuple[Judgement, dict[str, Any]]:
-    if name == "readiness":
-        load = (lambda: Load(request.url, request.ca_file)) if request.url else None
-        return readiness.check(cluster, subject, load, request.break_command, request.restore_command, say)
-    if name == "rollout":
-        return rollout.check(cluster, subject, lambda: Load(request.url, request.ca_file, pause=rollout.PAUSE_SECONDS), at, say)
-    if request.asks_cloudwatch(name):
-        watch = cloudwatch.CloudWatch.of(request.observability, request.aws_profile)
-        return cloudwatch.check(cluster, subject, request.url, request.ca_file, watch, request.guarded)
-    if name == "observability":
+    def _with_clients(self, name: str, request: Request, subject: Subject, at: str) -> Outcome:
+        cluster, url, ca_file = self._cluster, request.url, request.ca_file
+        if name == "readiness":
+            load = partial(Load, url, ca_file) if url else None
+            return readiness.check(cluster, subject, load, request.break_command, request.restore_command, self._say)
+        if name == "rollout":
+            steady_load = partial(Load, url, ca_file, pause=rollout.PAUSE_SECONDS)
+            return rollout.check(cluster, subject, steady_load, at, self._say)
+        if request.asks_cloudwatch(name):
+            watch = cloudwatch.CloudWatch.of(request.observability, request.aws_profile)
+            return cloudwatch.check(cluster, subject, url, ca_file, watch, request.guarded)
         behind = () if request.guarded else (subject.service, *request.calls)
-        return observed.check(cluster, subject, request.url, request.ca_file, request.observability, behind)
-    if name == "mesh":
-        return mesh.check(cluster, subject, request.python)
-    if name == "network":
-        return network.check(cluster, subject, [*network.bound(cluster, subject), *request.peers], request.python)
-    return secret.check(cluster, subject, request.store_namespace, request.python)
-
-
-def _claim(name: str, request: Request) -> str:
-    if request.asks_cloudwatch(name):
-        return cloudwatch.CLAIM
-    return observed.BALANCED_CLAIM if name == "observability" and observed.is_balanced(request.observability) else _CLAIMS[name]
-
-
-def _asked(name: str, request: Request) -> tuple[str, ...]:
-    sent = f"requested {request.url} {observed.REQUESTS} times with the same random X-Request-Id"
-    if request.asks_cloudwatch(name):
-        return (sent, *cloudwatch.ASKED)
-    balanced = observed.is_balanced(request.observability)
-    return {
-        "readiness": (
-            f"ran {shlex.join(request.break_command)} in a ready pod",
-            "read the EndpointSlices ten times a second",
-            f"requested {request.url} continuously",
-        ),
-        "network": (
-            "from the service's pod: its bindings, and a listener of this program outside the cluster",
-            "from a pod without policies: the same listener",
-            "from that pod under a policy that denies everything: the same listener",
-        ),
-        "mesh": mesh.ASKED,
-        "secrets": (f"hashed in the pod, in namespace {request.namespace} and in namespace {request.store_namespace}, with a key that was thrown away",),
-        "admission": (f"server-side dry run of pods in namespace {request.namespace}: a violating pod for each rule, and a compliant pod",),
-        "observability": (
-            sent,
-            "read the memory of its pods from the metrics" if balanced else "read the gateway's counter of this service, before and after",
-            *(["searched the logs for this id, and for another one that nobody sent"] if Address.of(request.observability, "loki") else []),
-            *(["searched the traces for that of the last request"] if Address.of(request.observability, "jaeger") and not balanced else []),
-        ),
-        "rollout": ("restarted the Deployment with its own strategy", f"requested {request.url} until the last old pod was gone"),
-    }[name]
-
-
-def _replay(name: str, request: Request) -> tuple[str, ...]:
-    kubectl = shlex.join(["kubectl", "--kubeconfig", str(request.kubeconfig), "-n", request.namespace])
-    inside = f"{kubectl} exec {shlex.quote(f'deploy/{request.service}')} --"
-    selector, python = shlex.quote(f"{SERVICE_NAME}={request.service}"), shlex.join(request.python)
-    trusting = shlex.join(["curl", *(["--cacert", str(request.ca_file)] if request.ca_file else [])])
-    asking = shlex.join(curl_arguments(request.url))
-    return {
-        "readiness": (
-            f"{kubectl} get endpointslices -l {selector} -w &",
-            f"{inside} {shlex.join(request.break_command)}",
-            f"{inside} {shlex.join(request.restore_command)}",
-        ),
-        "network": (f"{inside} {python} -c 'import socket, sys; socket.create_connection(sys.argv[1:], 5)' HOST PORT",),
-        "mesh": (f"{kubectl} get peerauthentications,authorizationpolicies --output yaml",),
-        "secrets": (f"{inside} {python} -c 'import hashlib, sys; print(hashlib.sha256(open(sys.argv[1], \"rb\").read()).hexdigest())' FILE",),
-        "admission": (f"{kubectl} run probe --image=registry.invalid/probe:none --dry-run=server",),
-        "observability": (f"curl --header 'X-Request-Id: ID' {asking}  # then search for ID in the web UI of the logs",),
-        "rollout": (
-            f"while {trusting} --fail --silent --output /dev/null {asking}; do :; done; echo lost a request &",
-            f"{kubectl} rollout restart {shlex.quote(f'deploy/{request.service}')}",
-        ),
-    }[name]
+        return observed.check(cluster, subject, url, ca_file, request.observability, behind)

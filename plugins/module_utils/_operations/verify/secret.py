@@ -2,24 +2,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare secrets in three places without revealing them: in the pod, in the namespace's Secret, and in the store.
 
-Digests are keyed with a salt that is discarded (HMAC-SHA256), so that the evidence can't be used to guess a value.
+Digests are keyed with a salt that is discarded, so that the evidence can't be used to guess a value.
 """
 
 from __future__ import annotations
 
 import base64
 import hashlib
-import hmac
-import json
 import secrets
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import Tools
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge, programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import Judgement
 
@@ -28,6 +26,7 @@ EXEC_SECONDS = 20.0
 # A mounted Secret is updated within the kubelet's sync period and the lifetime of its cache, about a minute each.
 SYNC_SECONDS = 90.0
 SHOWN = 12
+_Pairs = dict[str, tuple[str, str]]
 
 
 @dataclass(frozen=True)
@@ -41,30 +40,22 @@ class Use:
     optional: bool = False
 
 
-def check(cluster: Cluster, subject: Subject, store: str, python: Sequence[str]) -> tuple[Judgement, dict[str, Any]]:
+def check(cluster: Cluster, subject: Subject, store: str, tools: Tools) -> tuple[Judgement, dict[str, Any]]:
     """Compare every Secret that the container uses with the values in its pod, and with the Secret of the same name in the store's namespace."""
-    salt = secrets.token_bytes(32)
+    salt = secrets.token_hex(32).encode()
     used = list(uses(subject.deployment["spec"]["template"]["spec"], subject.container))
     unread: list[str] = []
     found = {name: _read(cluster, subject.namespace, name, unread) for name in sorted({use.secret for use in used})}
     absent = sorted({use.secret for use in used if found[use.secret] is None and not use.optional})
     held = {name: data or {} for name, data in found.items()}
     kept = {name: _read(cluster, store, name, unread) or {} for name in held}
-    files, variables, wanted = {}, {}, {}
-    for use in used:
-        for key in [use.key] if use.key else sorted(held[use.secret]):
-            name = f"{use.secret}/{key}" + (" (variable)" if use.variable else "")
-            wanted[name] = (use.secret, key)
-            if use.variable:
-                variables[name] = use.place if use.key else f"{use.place}{key}"
-            else:
-                files[name] = use.place if use.key else f"{use.place}/{key}"
-    asked = json.dumps({"salt": salt.hex(), "files": files, "variables": variables}).encode() + b"\n"
+    wanted, places = _values(used, held)
+    files = [name for name, (kind, _) in places.items() if kind == "file"]
     in_namespace, in_store = _digests(held, wanted, salt), _digests(kept, wanted, salt)
     in_pod: dict[str, str | None] = {}
 
     def settled() -> bool:
-        in_pod.update(read_json(cluster.execute(subject.target, [*python, "-c", programs.DIGEST], EXEC_SECONDS, asked), "the pod's answer"))
+        in_pod.update(_digests_in_pod(cluster, subject, tools, places, salt))
         return all(in_pod[name] == in_namespace[name] for name in files)
 
     waited = cluster.wait(settled, SYNC_SECONDS, 5.0) if wanted else 0.0
@@ -76,6 +67,36 @@ def check(cluster: Cluster, subject: Subject, store: str, python: Sequence[str])
         "unread": unread,
         "settled_after_seconds": waited,
     }
+
+
+def _values(used: Sequence[Use], held: Mapping[str, Mapping[str, Any]]) -> tuple[_Pairs, _Pairs]:
+    """Return, by the name of each value, its Secret and key, and its kind of place and place in the container."""
+    sources: _Pairs = {}
+    places: _Pairs = {}
+    for use in used:
+        for key in [use.key] if use.key else sorted(held[use.secret]):
+            name = f"{use.secret}/{key}" + (" (variable)" if use.variable else "")
+            sources[name] = (use.secret, key)
+            if use.variable:
+                places[name] = ("variable", use.place if use.key else f"{use.place}{key}")
+            else:
+                places[name] = ("file", use.place if use.key else f"{use.place}/{key}")
+    return sources, places
+
+
+def _digests_in_pod(
+    cluster: Cluster,
+    subject: Subject,
+    tools: Tools,
+    places: Mapping[str, tuple[str, str]],
+    salt: bytes,
+) -> dict[str, str | None]:
+    """Run BusyBox in the service's own container: only there are its variables, and the files as it sees them."""
+    argv = programs.digest(tools.beside(subject.pod).busybox, list(places.values()))
+    lines = cluster.execute(subject.target, argv, EXEC_SECONDS, salt + b"\n").splitlines()
+    if len(lines) != len(places):
+        raise CommandFailed(f"{subject.target} has hashed {len(lines)} of {len(places)} values")
+    return {name: None if line == "none" else line.split()[0] for name, line in zip(places, lines, strict=True)}
 
 
 def uses(pod: Object, container: Object) -> Iterator[Use]:
@@ -115,7 +136,7 @@ def _read(cluster: Cluster, namespace: str, name: str, unread: list[str]) -> dic
 
 def _digests(data: dict[str, dict[str, bytes]], wanted: dict[str, tuple[str, str]], salt: bytes) -> dict[str, str | None]:
     values = {name: data[secret].get(key) for name, (secret, key) in wanted.items()}
-    return {name: None if value is None else hmac.new(salt, value, hashlib.sha256).hexdigest() for name, value in values.items()}
+    return {name: None if value is None else hashlib.sha256(salt + value).hexdigest() for name, value in values.items()}
 
 
 def _short(digest: str | None) -> str | None:

@@ -5,21 +5,29 @@
 from __future__ import annotations
 
 from functools import partial
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import busy
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.run import Request, Result, connect, verify
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import count
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.request import requests_of
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.run import Result, connect, verify
 
 
 def evidence(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    wanted = requests_of(params)
     if check_mode:  # the checks can't be simulated
-        checks = ", ".join(sorted(params["checks"]))
-        progress(said := f"would verify {params['service']}: {checks}; nothing was verified")
-        return Result((), (said,))
-    request = Request.from_params(params)
-    control = connect(request.kubeconfig)  # the checks set deadlines on their own client
+        plans = [(request.service, ", ".join(sorted(request.checks))) for request in wanted]
+        lines = [f"would verify {service}: {checks}; nothing was verified" for service, checks in plans]
+        for line in lines:
+            progress(line)
+        return Result((), tuple(lines))
+    if not wanted:
+        return Result((), (), count(()))
+    kubeconfig = Path(params["kubeconfig"])
+    control = connect(kubeconfig)  # the checks set deadlines on their own client
     embedded = urlsplit(control.client.host).hostname in ("127.0.0.1", "localhost", "::1")
     watch = partial(busy.watching, lambda: control.uid, busy.PRESSURE if embedded else None)
-    return verify(request, connect(request.kubeconfig), progress, watch=watch)
+    return verify(wanted, connect(kubeconfig), progress, watch=watch, image=params["tools"])

@@ -9,7 +9,6 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.changes import Action, Change
@@ -85,14 +84,17 @@ def of_summary(summary: Result, changes: Sequence[Change], check_mode: bool) -> 
     if check_mode:
         return ["", summaries.headline(summary["environment"], summary["url"], check_mode)]
     changed = {one.name for one in changes}
-    services = sorted(summary["services"], key=lambda one: one["name"] not in changed)
-    shown = services if len(services) <= SERVICES else services[: SERVICES - 1]
+    answers = [summaries.Answer(**answer) for answer in summary.get("answers", ())]
+    remarkable = {answer.service for answer in answers if answer.remarkable}
+    services = sorted(summary["services"], key=lambda one: (one["name"] not in remarkable, one["name"] not in changed))
+    shown = services if len(services) <= SERVICES else services[: max(SERVICES - 1, len(remarkable))]
+    listed = [summaries.Service(one["name"], one["url"], one["image"], "") for one in shown]
     is_first = any((one.action, one.kind, one.name) == (Action.ADDED, "Namespace", summary["namespace"]) for one in changes)
     took = duration(sum(stage["seconds"] for stage in summary["stages"]))
     return [
         "",
-        f"{summaries.headline(summary['environment'], summary['url'], check_mode)} (took {took})",
-        *(f"  {line}" for line in table.lines((), [(one["name"], one["url"], summaries.brief(one["image"])) for one in shown])),
+        f"{summaries.headline(summary['environment'], summary['url'], check_mode, answers)} (took {took})",
+        *(f"  {line}" for line in summaries.rows(listed, answers, summaries.brief)),
         *([f"  and {len(services) - len(shown)} more services, which status.yml lists"] if len(shown) < len(services) else []),
         *(f"  note: {note}" for note in summary["notes"]),
         *(f"  try: {step}" for step in summary["next_steps"][: None if is_first else STEPS]),

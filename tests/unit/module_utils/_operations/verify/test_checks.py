@@ -6,20 +6,20 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import hmac
 import json
 import random
 import shlex
 import socket
-import subprocess
-import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import nullcontext
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.load import Counts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -27,10 +27,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BUILT_IN
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster, Subject
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import readiness, run
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import programs, readiness, run
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.busy import Strain
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.run import Request, Result, verify
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Judgement
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.request import Request
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.run import Result
 from support.clients import Clients
 from support.kube_api import Fault, KubeApi, running
 
@@ -50,6 +51,7 @@ class World:
         self.break_fails = self.pod_stays_ready = self.enforced = False
         self.outside_blocked = False
         self.held = dict(DATA)
+        self.control_status, self.helper_state = {}, {"running": {}}
         self.populate()
         self.cluster = Cluster(Client(connect(api.kubeconfig(folder))), self.execute, lambda: self.now, self.sleep)
 
@@ -111,31 +113,33 @@ class World:
             self.later.append((self.now + 1.0, lambda: self.endpoints({"hello-1", "hello-2"})))
             return ""
         if stdin:
-            asked = json.loads(stdin)
-            assert asked["salt"] not in " ".join(argv), "the API server's audit log keeps arguments"
-            return self.digests(asked)
-        return "\n".join(self.connection(target, probe) for probe in json.loads(argv[-1]))
+            assert stdin.decode().strip() not in " ".join(argv), "the API server's audit log keeps arguments"
+            assert (target.container, argv[0]) == ("hello", "/proc/7/root/usr/bin/busybox")
+            return self.digests(stdin.strip(), argv[6::2])
+        if programs.CONNECT not in argv:
+            return "7\n/usr/bin/busybox\n"
+        probes = [argv[at : at + 3] for at in range(5, len(argv), 5)]
+        return "".join(f"{number} {self.connection(target, host, port)}\n" for number, host, port in probes)
 
-    def digests(self, asked: dict[str, Any]) -> str:
-        salt = bytes.fromhex(asked["salt"])
+    def digests(self, salt: bytes, paths: Sequence[str]) -> str:
         held = {f"/bindings/cache/{key}": value for key, value in self.held.items()}
-        return json.dumps({name: hmac.new(salt, held[path].encode(), hashlib.sha256).hexdigest() for name, path in asked["files"].items()})
+        return "".join(f"{hashlib.sha256(salt + held[path].encode()).hexdigest()}  -\n" for path in paths)
 
-    def connection(self, target: Target, probe: dict[str, Any]) -> str:
+    def connection(self, target: Target, host: str, port: str) -> str:
         policies = [path for path in self.api.objects if "/networkpolicies/" in path]
         blocked = self.outside_blocked if target.pod != "free" else bool(policies) and self.enforced
-        if probe["name"] == "redis":
-            return json.dumps({"name": "redis", "answer": "-NOAUTH", "error": "", "seconds": 0})
+        if host == DATA["host"]:
+            return "0 0 answer -NOAUTH"
+        if host == "127.0.0.1":
+            with socket.socket() as connection:
+                return "0 0 nc: refused" if connection.connect_ex((host, int(port))) else "0 0 answer connected"
         if blocked:
-            return json.dumps({"name": probe["name"], "answer": "", "error": "TimeoutError: timed out", "seconds": 5})
-        if probe["name"] == "outside":
-            [pod] = [live for path, live in self.api.objects.items() if path.endswith("/pods/outside")]
-            *_, port, word = pod["spec"]["containers"][0]["command"]
-            # The program needs a second to listen.
-            listens = (probe["host"], str(probe["port"])) == (pod["status"]["podIP"], port) and self.now >= 1
-            return json.dumps({"name": "outside", "answer": word if listens else "", "error": "", "seconds": 0})
-        program = [sys.executable, "-c", run.network.programs.CONNECT, json.dumps([probe])]
-        return subprocess.run(program, capture_output=True, text=True, timeout=30, check=True).stdout.strip()
+            return "0 5 nc: timed out"
+        [pod] = [live for path, live in self.api.objects.items() if path.endswith("/pods/outside")]
+        command = pod["spec"]["containers"][0]["command"]
+        # The program needs a second to listen.
+        listens = host == pod["status"]["podIP"] and port in command and self.now >= 1
+        return f"0 0 answer {command[-1]}" if listens else "0 0 nc: refused"
 
 
 @pytest.fixture
@@ -146,6 +150,10 @@ def world(tmp_path: Path) -> Iterator[World]:
             if path.endswith(("/pods/free", "/pods/outside")):
                 ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
                 live["status"] = ready | {"podIP": f"192.0.2.{len(live['metadata']['name'])}"}
+                live["status"] |= made.control_status
+            if added := live["kind"] == "Pod" and live["spec"].get("ephemeralContainers"):
+                statuses = [{"name": helper["name"], "state": made.helper_state} for helper in added]
+                live["status"]["ephemeralContainerStatuses"] = statuses
 
         made = World(api, tmp_path)
         api.on_write = started
@@ -162,11 +170,14 @@ def request(world: World, *checks: str) -> Request:
         checks=checks,
         peers=(),
         store_namespace="slipway-secrets",
-        python=("python",),
         break_command=("break",),
         restore_command=("restore",),
         folder=world.folder / "evidence",
     )
+
+
+def verify(wanted, *others, **options):
+    return run.verify([wanted], *others, image="tools@sha256:1", **options)
 
 
 def only(result: Result) -> Any:
@@ -366,10 +377,115 @@ def test_a_synced_service_is_not_checked(world: World) -> None:
     assert world.ran == []
 
 
-def test_commands_to_repeat_a_check_can_be_pasted(world: World) -> None:
-    command = ["touch", "it's; $HOME"]
-    asked = replace(request(world, "secrets"), kubeconfig=Path("/my files/kubeconfig"), python=command)
-    (line,) = only(verify(asked, world.cluster)).replay
-    words = shlex.split(line)
+def test_commands_to_repeat_a_check_can_be_pasted(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    command = ("break", "it's; $HOME")
+    monkeypatch.setattr(run, "Load", lambda *_: Clients(CALM, FINE))
+    asked = replace(request(world, "readiness"), kubeconfig=Path("/my files/kubeconfig"), break_command=command)
+    words = shlex.split(only(verify(asked, world.cluster)).replay[1])
     assert words[:7] == ["kubectl", "--kubeconfig", "/my files/kubeconfig", "-n", "hello", "exec", "deploy/hello"]
-    assert words[8:10] == command
+    assert words[8:10] == list(command)
+
+
+def second_service(world):
+    deployment = world.api.objects["/apis/apps/v1/namespaces/hello/deployments/hello"]
+    world.put("/apis/apps/v1/namespaces/hello/deployments/twin", {"spec": deployment["spec"]})
+    return replace(request(world), service="twin")
+
+
+def test_all_services_share_one_control_and_a_pod_gets_its_tools_once(world):
+    world.enforced = world.outside_blocked = True
+    wanted = [replace(own, checks=("network", "secrets")) for own in (request(world), second_service(world))]
+    result = run.verify(wanted, world.cluster, image="tools@sha256:1")
+    verdicts = [(record.subject, record.verdict) for record in result.checks]
+    assert verdicts == [("hello/hello", PASS)] * 2 + [("hello/twin", PASS)] * 2
+    writes = world.api.writes()
+    assert sum(line.startswith("POST /api/v1/namespaces?") for line in writes) == 1
+    assert sum("/ephemeralcontainers" in line for line in writes) == 1
+    assert world.ran[-1] == ("hello-1", "busybox"), "the tools end with the verification"
+
+
+@pytest.mark.parametrize("helper", [True, False])
+def test_a_pod_that_can_not_start_ends_the_wait_with_its_cause(world, helper):
+    state = {"terminated": {"reason": "StartError", "exitCode": 128, "message": "busybox: not found"}}
+    if helper:
+        world.helper_state = state
+    else:
+        world.control_status = {"conditions": [], "containerStatuses": [{"name": "free", "state": state}]}
+    record = only(verify(request(world, "network"), world.cluster))
+    assert (record.verdict, "StartError busybox: not found" in record.reason) == (UNKNOWN, True)
+    assert world.now < 15
+
+
+def test_a_readiness_that_fails_beside_another_is_repeated_alone(world, monkeypatch):
+    judgements = {"hello": [PASS], "twin": [FAIL, PASS]}
+    monkeypatch.setattr(
+        readiness,
+        "check",
+        lambda _, subject, *__: (Judgement(judgements[subject.service].pop(0), ""), {}),
+    )
+    wanted = [replace(own, checks=("readiness",)) for own in (request(world), second_service(world))]
+    assert [record.verdict for record in run.verify(wanted, world.cluster).checks] == [PASS, PASS]
+    assert judgements == {"hello": [], "twin": []}
+
+
+EPOCH = datetime(2027, 1, 1, tzinfo=UTC)
+
+
+def at(seconds):
+    return stamp(EPOCH + timedelta(seconds=seconds))
+
+
+def lives(world, name, began, restarts=0, last=None, **state):
+    """Set the state of a pod's container. ``last``: begin, end and exit status of its run before."""
+    ended = {"terminated": {"startedAt": at(last[0]), "finishedAt": at(last[1]), "exitCode": last[2]}} if last else {}
+    container = {"name": "hello", "imageID": "a", "restartCount": restarts, "lastState": ended}
+    container["state"] = state or {"running": {"startedAt": at(began)}}
+    world.api.objects[f"/api/v1/namespaces/hello/pods/{name}"]["status"]["containerStatuses"] = [container]
+
+
+def with_worker(world):
+    marks = {"app.kubernetes.io/name": "hello", "slipway.platform/process": "worker"}
+    spec = {"selector": {"matchLabels": marks}}
+    world.put("/apis/apps/v1/namespaces/hello/deployments/hello-worker", {"metadata": {"labels": marks}, "spec": spec})
+    world.put("/api/v1/namespaces/hello/pods/worker", {"metadata": {"labels": marks}, "status": {"phase": "Running"}})
+
+
+def watched(world):
+    world.cluster = replace(world.cluster, sleep=lambda seconds: world.sleep(max(seconds, 3.0)))
+    return verify(request(world, "uptime"), world.cluster, now=lambda: EPOCH + timedelta(seconds=world.now))
+
+
+def test_each_crash_before_30_seconds_fails_and_none_is_made_up(world):
+    with_worker(world)
+    chance = random.Random(91)
+    for _ in range(12):
+        world.now, age, victim = 0.0, chance.randint(0, 25), chance.choice(["hello-2", "worker", ""])
+        for name in ("hello-1", "hello-2", "worker"):
+            lives(world, name, -age if name == victim or not victim else -500)
+        end = chance.randint(age + 1, 29) - age
+        crash = partial(lives, world, victim, end, 1, (-age, end, chance.choice([0, 1, 137])))
+        world.later = [(end, crash)] if victim else []
+        result = watched(world)
+        assert only(result).verdict == (FAIL if victim else PASS), (age, end, victim)
+        assert ("the process worker crashes" in only(result).reason) == (victim == "worker")
+        assert victim or 30 - age <= world.now <= 33 - age
+        assert result.verdicts[0].verdict == ("bad" if victim else "good")
+
+
+@pytest.mark.parametrize(
+    ("pod", "state", "verdict"),
+    [
+        ("hello-1", {"began": -5, "restarts": 2, "last": (-9, -8, 1)}, PASS),
+        ("worker", {"began": -5, "restarts": 9, "last": (-3606, -6, 0)}, PASS),
+        ("hello-1", {"began": -5, "restarts": 1, "last": (-51, -6, 1)}, FAIL),
+        ("hello-1", {"began": 0, "restarts": 3, "last": (-9, -8, 1), "waiting": {"reason": "CrashLoopBackOff"}}, FAIL),
+        ("hello-1", {"began": 0, "waiting": {"reason": "ContainerCreating"}}, UNKNOWN),
+        ("hello-1", {"began": 3600}, PASS),
+    ],
+)
+def test_a_false_start_and_a_worker_that_ends_on_purpose_are_no_crash(world, pod, state, verdict):
+    with_worker(world)
+    for name in ("hello-1", "hello-2", "worker"):
+        lives(world, name, -500)
+    lives(world, pod, **state)
+    assert only(watched(world)).verdict == verdict

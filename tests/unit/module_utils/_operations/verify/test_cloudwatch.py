@@ -34,6 +34,7 @@ WELL = {
         ({"Destination": "XRay"}, PASS, "traces, which AWS refuses until Transaction Search is on"),
         ({"stored": ["application"]}, UNKNOWN, "but not in aws/spans"),
         ({"stored": []}, FAIL, "no log line of its pods is stored"),
+        ({"stored": [], "output": b""}, UNKNOWN, "no log line, so"),
         ({"MetricDataResults": [{"Values": [19]}]}, FAIL, "did not rise"),
         ({"MetricAlarms": [], "DashboardEntries": []}, FAIL, "lacks the alarm slipway/prod/Down, the dashboard prod_hello"),
         ({"logGroups": [{"logGroupName": "application"}]}, FAIL, "lacks the retention of application"),
@@ -49,7 +50,9 @@ def test_only_what_cloudwatch_shows_passes(monkeypatch: pytest.MonkeyPatch, diff
         return iter([{}] if asked["logGroupName"] in has["stored"] and asked["filterPattern"].strip('"') in sent[0] else [])
 
     aws = SimpleNamespace(listed=lambda _service, _operation, key, **_: has[key], call=lambda *_, **__: has, each=events)
-    cluster = SimpleNamespace(wait=lambda condition, *_: 1.0 if condition() else None)
-    subject = SimpleNamespace(service="hello", pods=[{"metadata": {"name": "hello-1"}, "status": {"podIP": "10.0.0.1"}}])
+    client = SimpleNamespace(output=lambda *_: has.get("output", b"GET /\n"))
+    cluster = SimpleNamespace(wait=lambda condition, *_: 1.0 if condition() else None, client=client)
+    pod = {"metadata": {"name": "hello-1"}, "spec": {"containers": [{"name": "web"}]}, "status": {"podIP": "10.0.0.1"}}
+    subject = SimpleNamespace(service="hello", namespace="hello", pods=[pod])
     found, _ = cloudwatch.check(cluster, subject, "http://127.0.0.1:9/", None, cloudwatch.CloudWatch(aws, MADE), guarded=False)
     assert (found.verdict, reason in found.reason) == (verdict, True), found.reason

@@ -2,10 +2,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import socket
+import ssl
+import threading
+from contextlib import suppress
 from dataclasses import replace
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import mesh
+from cryptography import x509
+from support import pki
 
 GOOD = mesh.Seen("ns/a/sa/shop", "spiffe://cluster.local/ns/a/sa/shop", "", ports=[80, 90], exempt=[], admitted=[80, 90], plain=[], forbidden=[])
 
@@ -28,3 +35,28 @@ GOOD = mesh.Seen("ns/a/sa/shop", "spiffe://cluster.local/ns/a/sa/shop", "", port
 def test_verdicts(seen, verdict, said):
     judgement = mesh.judge(replace(GOOD, **seen))
     assert (judgement.verdict, said in judgement.reason) == (verdict, True), judgement.reason
+
+
+@pytest.mark.parametrize("trusted", [True, False])
+def test_the_identity_is_read_through_any_connection(tmp_path, trusted):
+    name = "spiffe://cluster.local/ns/hello/sa/hello"
+    now = datetime.now(UTC)
+    valid = {"begins": now - timedelta(days=1), "ends": now + timedelta(days=1)}
+    root, other = pki.authority("root", **valid), pki.authority("other", **valid)
+    names = x509.SubjectAlternativeName([x509.UniformResourceIdentifier(name)])
+    leaf = pki.issue("pod", root, extensions=[(names, False)], **valid)
+    (tmp_path / "pod.pem").write_bytes(leaf.pem + leaf.key_pem)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "pod.pem")
+    context.verify_mode = ssl.CERT_REQUIRED
+    ours, theirs = socket.socketpair()
+
+    def refuse():
+        with suppress(OSError), theirs:
+            context.wrap_socket(theirs, server_side=True).close()
+
+    server = threading.Thread(target=refuse)
+    server.start()
+    shown, error = mesh.identity(ours, (root if trusted else other).pem.decode())
+    server.join()
+    assert (shown, error.partition(":")[0]) == ((name, "") if trusted else ("", "SSLCertVerificationError"))

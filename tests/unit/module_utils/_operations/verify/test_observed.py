@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import run
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS, UNKNOWN, Evidence
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.run import Request
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.request import Request
 from support.kube_api import KubeApi, running
 from support.serving import serving
 
@@ -31,7 +31,7 @@ class World:
     """The service hello with its pages. The gateway counts requests after ``delay`` seconds of the check's clock, and its pods are up after ``scraped``."""
 
     def __init__(self, api: KubeApi, url: str, folder: Path) -> None:
-        self.url, self.folder = url, folder
+        self.api, self.url, self.folder, self.has_lines = api, url, folder, True
         self.now, self.delay, self.up, self.logs = 0.0, 10.0, 2, True
         self.scraped = 0.0
         self.others: dict[str, dict[int, int | None]] = {}  # other pods of the gateway: their count from each second on; None ends a series
@@ -66,17 +66,18 @@ class World:
         if path.startswith("/traces/api/traces/"):
             span = {"tags": [{"key": "db.system.name", "value": "postgresql"}]}
             return {"data": [{"processes": {name: {"serviceName": name} for name in self.traces[path.rpartition("/")[2]]}, "spans": [span]}]}
-        found = (self.logs and query.split('"')[1] in self.ids) or query.startswith("kubernetes.pod_name:in")
+        has_id = self.logs and query.split('"')[1] in self.ids
+        found = has_id or (self.has_lines and query.startswith("kubernetes.pod_name:in"))
         return {"lines": str(int(found))}
 
     def check(self, **pages: Any) -> Evidence:
         result = {"url": self.url, "login": {"username": "admin", "namespace": "store", "secret": "login"}, "targets": [TARGET], "otlp": {"port": 4318}} | pages
         params = {
-            **dict.fromkeys(("peers", "python", "break_command", "restore_command"), ()),
+            **dict.fromkeys(("peers", "https_port", "break_command", "restore_command"), ()),
             **{"kubeconfig": "unused", "namespace": "hello", "service": "hello", "url": f"{self.url}/", "ca_file": None, "store_namespace": "store"},
             **{"path": self.folder / "evidence", "checks": ["observability"], "observability": result, "calls": ["store"], "guarded": self.guarded},
         }
-        (record,) = run.verify(Request.from_params(params), self.cluster).checks
+        (record,) = run.verify([Request.from_params(params)], self.cluster).checks
         assert PASSWORD not in (self.folder / "evidence/hello.hello.observability.json").read_text()
         return record
 
@@ -175,3 +176,13 @@ def test_trouble_is_no_success(world: World, change: dict[str, Any], verdict: st
 def test_without_pages_it_is_not_tried(world: World) -> None:
     record = world.check(url="")
     assert (record.verdict, record.asked, world.ids) == (UNKNOWN, (), [])
+
+
+@pytest.mark.parametrize(
+    ("written", "stored", "verdict", "waits"),
+    [("", False, UNKNOWN, False), ("started\n", True, UNKNOWN, False), ("started\n", False, FAIL, True)],
+)
+def test_nobody_waits_for_lines_that_the_service_has_never_written(world, written, stored, verdict, waits):
+    world.api.logs["/api/v1/namespaces/hello/pods/hello-1/log"] = written
+    world.logs, world.has_lines = False, stored
+    assert (world.check().verdict, world.now > 30) == (verdict, waits)

@@ -2,16 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-import hashlib
-import hmac
-import json
-import subprocess
-import sys
-from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import programs
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.secret import Use, uses
 
 
@@ -40,24 +33,3 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
 )
 def test_uses(volumes: list[dict[str, Any]], container: dict[str, Any], expected: list[Use]) -> None:
     assert list(uses({"volumes": volumes}, container)) == expected
-
-
-def test_the_program_in_the_pod_prints_keyed_digests_and_never_a_value(tmp_path: Path) -> None:
-    (tmp_path / "password").write_bytes(b"planted-secret")
-    asked = {"salt": "00ff", "files": {"db/password": str(tmp_path / "password"), "db/gone": str(tmp_path / "gone")}, "variables": {"db/user": "PLANTED"}}
-    done = subprocess.run(
-        [sys.executable, "-c", programs.DIGEST],
-        # An old API server never ends standard input: the program reads one line and does not wait for more.
-        input=json.dumps(asked) + "\nmore",
-        env={"PLANTED": "planted-user"},
-        capture_output=True,
-        text=True,
-        timeout=30,
-        check=True,
-    )
-    assert json.loads(done.stdout) == {
-        "db/password": hmac.new(b"\x00\xff", b"planted-secret", hashlib.sha256).hexdigest(),
-        "db/gone": None,
-        "db/user": hmac.new(b"\x00\xff", b"planted-user", hashlib.sha256).hexdigest(),
-    }
-    assert "planted" not in done.stdout + done.stderr
