@@ -101,6 +101,17 @@ class Stay:
 
 
 @dataclass(frozen=True)
+class Hearing:
+    """The candidate's answers in the previous environment, just now. Both texts are empty if it has answered.
+
+    ``failure``: what users get in place of an answer. ``unasked``: why that is unknown.
+    """
+
+    failure: str = ""
+    unasked: str = ""
+
+
+@dataclass(frozen=True)
 class Facts:
     """All facts about a service that gates may use.
 
@@ -110,6 +121,7 @@ class Facts:
     ``unknown``: why something could not be read, by a key of ``KINDS``, which may be limited to a digest or an environment.
     ``drills``: those of the candidate's environment, in the order of their recording. ``empty``: that environment is known to run no release.
     ``stays``: by digest. A digest has none only if the previous environment's cluster was asked, so that ``releases`` is certain.
+    ``hearing``: None unless the candidate was asked at the end of its soak.
     """
 
     facts: tuple[Fact, ...] = ()
@@ -120,6 +132,7 @@ class Facts:
     drills: tuple[Fact, ...] = ()
     empty: bool = False
     stays: Mapping[str, Stay] = field(default_factory=dict)
+    hearing: Hearing | None = None
 
     def of(self, type_: str, digest: str, environments: Iterable[str] | None = None) -> list[Fact]:
         """Return the facts of a type about a digest, oldest first. Those of the same second keep their order."""

@@ -4,6 +4,7 @@
 
 Only the time that the digest ran there counts, from the first verification that is still valid. A failed verification resets it, and another
 success does not restart it. The time ends when the digest leaves, and begins again if it returns. It stops while that environment sleeps.
+A digest that still runs there must still answer.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     FACTS,
     RELEASES,
     Candidate,
+    Fact,
     Facts,
     Release,
     Stay,
@@ -36,7 +38,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.n
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import DURATION
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.verified import Verified
 
-GATE, ASLEEP, END_UNKNOWN = "soak", "asleep", "end_unknown"
+GATE, ASLEEP, END_UNKNOWN, NO_ANSWER = "soak", "asleep", "end_unknown", "no_answer"
 _NO_END = datetime.max.replace(tzinfo=UTC)
 
 
@@ -49,6 +51,27 @@ class Soak:
 
 
 def gate(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
+    verdict, hearing = _by_time(part, candidate, facts, now), facts.hearing
+    if verdict.outcome != "allow" or hearing is None:
+        return verdict
+    if hearing.failure:
+        return deny(GATE, NO_ANSWER, f"it does not answer in {part.verified.upstream} any more: {hearing.failure}")
+    heard = f"whether it still answers is unknown: {hearing.unasked}" if hearing.unasked else "it still answers"
+    return allow(GATE, f"{verdict.reason}; {heard}")
+
+
+def to_ask_again(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> Fact | None:
+    """Return the last verification of a digest whose soak is over, if it still runs there and is awake."""
+    if _by_time(part, candidate, facts, now).outcome != "allow":
+        return None
+    running, stay = facts.releases.get(part.verified.upstream), facts.stays.get(candidate.digest)
+    is_released = running is not None and running.digest == candidate.digest
+    still_runs = stay.until is None if stay else is_released
+    is_asleep = any(begin <= now < end for begin, end in _nights(part.verified, candidate.digest, facts))
+    return verified.standing(part.verified, candidate.digest, facts, now).last if still_runs and not is_asleep else None
+
+
+def _by_time(part: Soak, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
     upstream = part.verified.upstream
     if why := facts.why_unknown(FACTS, candidate.digest):
         return unknown(GATE, f"the attestations on {short(candidate.digest)}", why)
@@ -145,7 +168,7 @@ DEFINITION = Gate(
     check=check_upstream,
     read=_read,
     judge=gate,
-    awaited=("not_verified", "not_running", END_UNKNOWN),
+    awaited=("not_verified", "not_running", END_UNKNOWN, NO_ANSWER),
     passed_before=("not_verified", "not_running", "soaking", ASLEEP, END_UNKNOWN, "replaced"),
     bypass="opens",
     remedy=lambda code, reason: LOOK_BEFORE if code in ("not_running", "replaced") else verified.remedy(code, reason),

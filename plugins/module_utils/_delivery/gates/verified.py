@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Remedy, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
@@ -82,12 +83,17 @@ def judge(part: Verified, found: Standing, digest: str, now: datetime, name: str
         )
     if part.max_age is not None and now - found.last.time > part.max_age:
         return deny(name, "too_old", f"last verified {when}, {span(now - found.last.time)} ago; the limit is {exact(part.max_age)}")
-    return allow(name, f"verified {when}")
+    return allow(name, coverage(found.last).told(f"verified {when}"))
+
+
+def coverage(fact: Fact) -> Coverage:
+    """Verifications of earlier releases name nothing."""
+    return Coverage.of(*(fact.predicate.get("examined") or ()), without=fact.predicate.get("unexamined") or ())
 
 
 def remedy(code: str, _reason: str) -> Remedy | None:
     """After a failure, a person decides whether to verify again."""
-    if code in ("not_verified", "too_old", "end_unknown", "verification_failed"):
+    if code in ("not_verified", "too_old", "end_unknown", "no_answer", "verification_failed"):
         return Remedy("verify", before=True, routine=code != "verification_failed")
     return None
 

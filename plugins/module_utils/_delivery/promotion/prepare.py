@@ -21,10 +21,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import soak
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import Forecast, evaluate, forecast, outcome
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import DRILLS, Candidate, Facts, Outcome, Verdict, deny, moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, load
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, drills, environments, sent, waiting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, drills, environments, hearing, sent, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gate_facts import ImageRepository, gather, version_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Provisions, Saved, State, document, verify
@@ -384,9 +385,19 @@ def _judge(
     facts = replace(found.facts, drills=drilled.drills, empty=drilled.empty, unknown={**found.facts.unknown, **drilled.unknown})
     if request.descriptions is not None and not change.rollback:
         facts = described.about(policy, facts, change.digest, change.description)
+    facts = _with_hearing(request, policy, candidate, facts, now)
     verdicts = evaluate(policy, candidate, facts, now)
     opens = forecast(policy, candidate, facts, now, verdicts)
     return _Judged(change.service, verdicts, opens, approvals, found.ignored)
+
+
+def _with_hearing(request: Request, policy: Policy, candidate: Candidate, facts: Facts, now: datetime) -> Facts:
+    part = None if candidate.rollback else policy.part(soak.Soak)
+    verification = soak.to_ask_again(part, candidate, facts, now) if part else None
+    if verification is None:
+        return facts
+    source = next((source for source in request.sources if source.name == candidate.upstream), None)
+    return replace(facts, hearing=hearing.hear(candidate.service, verification, source))
 
 
 def _forecast(judged: Sequence[_Judged], worst: Outcome) -> tuple[str, str]:

@@ -14,8 +14,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import evaluate as engine
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import soak
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import digests_needed, evaluate, forecast, outcome
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Release, Verdict, moment, span
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Hearing, Release, Verdict, moment, span
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, _policy, check_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 
@@ -639,3 +640,36 @@ def test_words_for_people() -> None:
     assert [span(timedelta(seconds=each)) for each in (0, 59)] == ["0 min", "59 s"]
     assert moment(NOW) == "2026-11-23 10:00 UTC"
     assert moment(NOW + timedelta(seconds=1)) == "2026-11-23 10:01 UTC"
+
+
+def test_a_verification_names_what_it_has_not_examined():
+    predicate = {"passed": True, "examined": ["answer"], "unexamined": ["network", "secrets"]}
+    newer = replace(verified(), predicate=predicate)
+    reason = verdict("verified", with_facts(newer, instead_of=("verified",))).reason
+    assert reason.endswith("; not examined: network, secrets")
+    assert verdict("verified").reason.endswith("by stage-bot"), "that of an earlier release counts"
+
+
+@pytest.mark.parametrize(
+    ("hearing", "code", "told"),
+    [
+        (None, "ok", "are required"),
+        (Hearing(), "ok", "it still answers"),
+        (Hearing(unasked="no route"), "ok", "whether it still answers is unknown: no route"),
+        (Hearing(failure="503"), "no_answer", "does not answer in stage any more: 503"),
+    ],
+)
+def test_a_soak_counts_unless_the_service_has_stopped_answering(hearing, code, told):
+    found = verdict("soak", replace(GOOD, hearing=hearing))
+    assert (found.code, found.reason.endswith(told)) == (code, True)
+
+
+def test_only_a_digest_that_has_soaked_and_still_runs_awake_is_asked():
+    def asked(facts, now=NOW):
+        return soak.to_ask_again(policy().part(soak.Soak), CANDIDATE, facts, now)
+
+    assert asked(GOOD) == verified()
+    assert asked(GOOD, NOW - 10 * HOUR) is None
+    assert asked(replace(GOOD, releases={"stage": Release("v1.5.0-rc.1", OTHER, NOW - HOUR)})) is None
+    night = said("slept", DIGEST, "stage", NOW - HOUR, "stage-bot", {"since": (NOW - HOUR).isoformat()})
+    assert asked(with_facts(night)) is None

@@ -1,0 +1,41 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ask a candidate in the previous environment whether it still answers, at the end of its soak.
+
+Its signed verification names the addresses and their CA, so the run needs no access to that environment.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Fact, Hearing
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
+
+
+def hear(service: str, verification: Fact, source: Source | None) -> Hearing | None:
+    """Return None if the verification names no request. ``source``: that environment, if the run knows it."""
+    try:
+        requests = [Request.from_json(request) for request in verification.predicate.get("requests") or ()]
+        asker = _asker(source)
+    except InvalidInput as error:
+        return Hearing(unasked=error.message)
+    if not requests:
+        return None
+    asker = replace(asker, ca=verification.predicate.get("ca") or "")
+    answers = asker.ask({service: requests}, asking.SETTLED)[service]
+    # Without its pods, the gateway's errors are all that shows of a service that has died.
+    if failing := [answer for answer in answers if answer.bad or answer.down]:
+        lines = [answer.line if answer.bad else f"{answer.request.url}: {answer.down}" for answer in failing]
+        return Hearing(failure="; ".join(lines))
+    return Hearing(unasked="; ".join(answer.line for answer in answers if not answer.good))
+
+
+def _asker(source: Source | None) -> asking.Asker:
+    if source is None or source.kubeconfig is None:
+        return asking.Asker(None, "", None)
+    return asking.Asker(asking.cluster_of(Client.open(source.kubeconfig)), source.namespace, None)
