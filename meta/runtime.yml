@@ -87,4 +87,5 @@ action_groups:
     - promotion_plan
     - promotion_record
     - promotion_statement
+    - promotion_verdict
     - promotion_verify

@@ -35,6 +35,10 @@
       ansible.builtin.import_tasks: tasks/promote/plan.yml
       vars: {__slipway_doing: planning}
 
+    - name: Check the verdict on a version that is in place
+      ansible.builtin.include_tasks: tasks/promote/verdict.yml
+      when: __plan.stands or (__plan.recorded and ansible_check_mode)
+
     - name: Stop if there is nothing to do
       ansible.builtin.meta: end_play
       when: __plan.stands
@@ -66,10 +70,5 @@
       ansible.builtin.debug:
         msg: "{{ lookup('slipway.platform.promotion', 'ending').lines }}"
 
-    - name: Check that the verification passed
-      ansible.builtin.assert:
-        that: __plan.recorded or lookup('slipway.platform.promotion', 'verification').passed
-        fail_msg: >-
-          released and recorded, but the verification failed: see {{ slipway_state_dir }}/evidence. Do not promote this version further. To roll back, run
-          {{ lookup('slipway.platform.playbook_command', 'promote', rollback=true, version='<the version before>') }}
-        quiet: true
+    - name: Check the verdict
+      ansible.builtin.import_tasks: tasks/promote/verdict.yml

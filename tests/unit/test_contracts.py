@@ -390,8 +390,8 @@ CONSTANTS = [
     (r"(cluster_access|\w+\.login)\.prefix", "default", "_infra.oidc.provider.PREFIX"),
     (r"\w+\.login\.scopes", "default", "_infra.oidc.provider.SCOPES"),
     (r"(cluster_access|kind_cluster)\.login", "options", "_infra.oidc.provider.FIELDS"),
-    (r"evidence\.checks", "choices", "_operations.verify.run.CHECKS"),
-    (r"evidence\.checks", "default", "_operations.verify.run.DEFAULT"),
+    (r"evidence\.(services\.)?checks", "choices", "_operations.verify.request.CHECKS"),
+    (r"evidence\.checks", "default", "_operations.verify.request.DEFAULT"),
     (r"one_off\.deadline", "default", "_ui.cli.one_off.SECONDS"),
 ]
 

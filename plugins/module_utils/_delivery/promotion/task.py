@@ -24,9 +24,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.a
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import (
     attest,
     audit,
+    candidates,
     copy_preview,
     drills,
     images,
+    last_verdict,
+    ledger,
     named,
     next_steps,
     options,
@@ -40,6 +43,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     status,
     waiting,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
@@ -82,6 +86,25 @@ def _explained(prepared: prepare.Prepared, saved: plan.Saved) -> prepare.Prepare
     denials = tuple(f"{one['service']}: {one['gate']}: {one['reason']}" for one in next_steps.denials(saved))
     findings = attention(report.findings(prepared.plan))
     return replace(prepared, findings=findings, waits=next_steps.waits(saved) and not prepared.stands, denials=denials)
+
+
+def promotion_verdict(
+    params: dict[str, Any],
+    check_mode: bool,
+    progress: Progress,
+    started: Started,
+) -> last_verdict.Result:
+    rules, environment = policy.load(Path(params["policy"])), params["environment"]
+    trust = Trust.from_files(rules.keys)
+    records = ledger.verify(Path(params["ledger"]), trust.only(rules.recorders(environment)), environment).records
+    digests = {service: image.partition("@")[2] for service, image in params["images"].items()}
+    with Registries(access(params)) as connect:
+
+        def read(service: str, digest: str) -> list[Fact]:
+            folder = candidates.Folder(prepare.bare(params["images"][service]).removesuffix(f"/{service}"), connect)
+            return folder.facts(service, digest, environment, "verified", trust)
+
+        return last_verdict.check(digests, records, read, started)
 
 
 def promotion_waiting(params: dict[str, Any], check_mode: bool, progress: Progress) -> waiting.Result:

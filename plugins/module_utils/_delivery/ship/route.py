@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.versions im
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import candidates
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.last_verdict import failure
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.steps import STEPS
@@ -83,7 +84,7 @@ class Route:
         found = [] if is_built else self.build()
         if names_build and not reached and not self._all(self.stops[0].images.digests(self.services, candidate)):
             found.append(Task(NAME, self.stops[0].name, {"tag": candidate}))
-        for at in range(reached + 1, last + 1):
+        for at in range(self._first_to_promote(reached, names[reached]), last + 1):
             variables = {"version": names[at], "candidate": names[at - 1], "commit": self.commit.hash}
             found += [Task("promote", self.stops[at].name, variables), *self._evidence("promote", at)]
         if self._has_received(last, names[last]):
@@ -149,6 +150,15 @@ class Route:
     def _has_received(self, at: int, tag: str) -> bool:
         found = self._commits(at, tag)
         return all(any(map(self._is_own, found.get(name, ()))) for name in self.services)
+
+    def _first_to_promote(self, reached: int, tag: str) -> int:
+        """A repeated promotion names a failed verification, also where no later gate asks for one."""
+        return reached if reached and self._has_failed(reached, tag) else reached + 1
+
+    def _has_failed(self, at: int, tag: str) -> bool:
+        stop = self.stops[at]
+        digests = stop.images.digests(self.services, tag).items()
+        return any(failure(stop.images.facts(name, digest, stop.name, "verified", None)) for name, digest in digests)
 
     def _candidate(self, takers: Sequence[int]) -> tuple[str, list[str]]:
         """Return the candidate that this commit has, or else the next one. The last stops are asked first."""

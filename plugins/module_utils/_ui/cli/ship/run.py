@@ -294,7 +294,9 @@ class Shipment:
         unsigned = ["A signature of a key that the policy names is missing. Somebody who has that key runs:"]
         build = [f"  {self._command(self.route.build()[0])}"] if any(map(_lacks_signature, verdicts)) else []
         lacks_key = build or any(map(self._is_routine, verdicts))
-        lines = [*(unsigned if lacks_key else ()), *build, *self._commands(task, saved, verdicts)]
+        is_unverified = any(verdict["code"] == "not_verified" for verdict in verdicts)
+        unknown = ["A verification that is UNKNOWN signs no pass: remove its cause."] if is_unverified else []
+        lines = [*unknown, *(unsigned if lacks_key else ()), *build, *self._commands(task, saved, verdicts)]
         if any(lacks_tests(each["reason"]) for each in verdicts):
             lines = self.route.missing_tests(list(self.stops).index(task.environment)) or lines
         head = f"{task.variables['version']} waits in {task.environment} for: {_gates(verdicts)}."

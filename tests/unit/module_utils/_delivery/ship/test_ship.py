@@ -37,6 +37,7 @@ class Place:
         self.session = EnvironmentSession(world.folder, "ansible-playbook", world.folder / "inventories" / name, None)
         self.tagged, self.records, self.evidence, self.plan = {}, [], {}, None
         self.runs, self.has_key, self.is_open = "", True, True
+        self.verdicts = []
 
     def digests(self, services, tag):
         if not self.is_open:
@@ -49,6 +50,8 @@ class Place:
     def facts(self, _service, _digest, _environment, kind, _trust):
         if kind == "approved":
             return [SimpleNamespace(predicate={"plan": each}) for each in self.world.approvals()]
+        if kind == "verified":
+            return [SimpleNamespace(time=at, predicate={"passed": passed}) for at, passed in enumerate(self.verdicts)]
         return [SimpleNamespace(predicate={"after": each}) for each in self.records]
 
     def waiting(self):
@@ -314,3 +317,12 @@ def test_a_commit_in_another_repository_is_a_new_commit(tmp_path):
     before = commit.checked_out(tmp_path / "project", services)
     git("commit", "--allow-empty", "-m", "next")
     assert commit.checked_out(tmp_path / "project", services).build != before.build
+
+
+@pytest.mark.parametrize(("verdicts", "repeats"), [([True, False], True), ([False, True], False)])
+def test_it_does_not_pass_an_environment_whose_last_verification_has_failed(world, capsys, verdicts, repeats):
+    world.ship()
+    world.places["stage"].verdicts = verdicts
+    capsys.readouterr()
+    world.ship(checks=True)
+    assert ("stage: promote" in capsys.readouterr().out) == repeats
