@@ -148,6 +148,11 @@ pipeline-test: ## run the pipelines of a new project, and GitLab's from a commit
 path-test: machine ## type docs/start/production.md, from a commit to production under load, on a cluster of its own; after a failure: ARGS=--resume; not part of make test
 	@pytest --capture=no --numprocesses=0 --verbose tests/path $(ARGS)
 
+# If a step fails, the environments stay; tests/strangers/test_strangers.py says how to go on.
+.PHONY: strangers-test
+strangers-test: machine ## ship a service that knows nothing of Slipway, and its broken versions, in a new project; takes 25 minutes, not part of make test
+	@pytest --capture=no --numprocesses=0 --exitfirst --verbose tests/strangers $(ARGS)
+
 .PHONY: sanity
 sanity: python ## run ansible-test sanity on the built collection; takes some minutes, not part of make test
 	@scripts/sanity $(ARGS)

@@ -130,6 +130,7 @@ suites:
       - tests/unit/module_utils/_images/copy
       - tests/unit/module_utils/_images/registry
       - tests/unit/module_utils/_images/signing
+      - tests/unit/roles/test_image.py
       - tests/unit/test_promotion_between_accounts.py
     cost: 447 # measured
   unit-release:
@@ -142,6 +143,7 @@ suites:
       - tests/unit/module_utils/_data/secrets/store
       - tests/unit/module_utils/_data/secrets/vault
       - tests/unit/module_utils/_data/servers
+      - tests/unit/module_utils/_delivery/answers
       - tests/unit/module_utils/_delivery/gitops
       - tests/unit/module_utils/_delivery/release
       - tests/unit/module_utils/_delivery/rollout
@@ -336,7 +338,7 @@ suites:
     runs: [examples/notes, inventories/local*, slipway] # the page's commands
     reads: [docs/start/production.md]
     cost: 50 # measured
-    always: migration
+    always: approvals
     steps:
       creation: 338 # measured
       approvals: 233 # measured
@@ -350,6 +352,22 @@ suites:
       rename: 390
       sleep: 77 # measured
       vulnerability: 170
+  strangers-first:
+    command: make strangers-test
+    cleanup: make strangers-test ARGS="-k test_removal"
+    runs: &strangers [playbooks, slipway] # the commands of its project
+    reads: [tests/strangers]
+    cost: 50
+    always: first_fault
+    steps:
+      first_version: 600
+      first_fault: 120
+  strangers-faults:
+    command: make strangers-test
+    cleanup: make strangers-test ARGS="-k test_removal"
+    runs: *strangers
+    reads: [tests/strangers]
+    cost: 1900
   failed-releases:
     command: pytest -q --numprocesses=0 tests/failed_releases && tests/remove failed_releases
     cleanup: tests/remove failed_releases

@@ -1,0 +1,129 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Ship a service that knows nothing of Slipway, and then its broken versions, on a real cluster.
+
+    make strangers-test                       all steps
+    make strangers-test ARGS="-k hangs"       a single step, on the cluster that a failure has left
+    make strangers-test ARGS="-k removal"     remove that cluster
+
+The project is in slipway-strangers in the folder for temporary files, with each command's output.
+"""
+
+from __future__ import annotations
+
+import pytest
+import yaml
+from strangers import project
+from strangers.project import commit, serving, types
+from support.waiting import until
+
+pytestmark = pytest.mark.in_order
+
+FIRST = "v1.0.0"
+
+
+def approved(version):
+    """Ship up to the approvals, and give them."""
+    waiting = types(f"./slipway local-prod ship {version}", ends=2)
+    assert f"{version} waits in local-prod for: approvals" in waiting, waiting
+    for name in ("alice", "bob"):
+        types(f"./slipway local-prod approve {version} --signer {name}")
+    return waiting
+
+
+def stops_in_local(behavior, *causes):
+    """Ship a fault after a good version. Return the version that local had before, and the fault's."""
+    good, version = serving("local"), commit(behavior)
+    said = types(f"./slipway local-prod ship {version}", ends=2)
+    assert "Stopped at local:" in said, said
+    assert [cause for cause in causes if cause not in said] == [], said
+    assert (serving("local-stage"), serving("local-prod")) == (FIRST, FIRST)
+    return good, version
+
+
+def is_rolled_back(behavior, *causes):
+    good, _ = stops_in_local(behavior, *causes, "was restored and is ready")
+    until(lambda: serving("local") == good, 20, despite=(AssertionError, ValueError))
+
+
+def test_first_version():
+    project.create()
+    commit("good")
+    assert "local is available at" in types("./slipway local deploy")
+    types("./slipway local add-prod")
+    policy = project.PROD / "policy.yml"
+    project.configure(policy, gates=yaml.safe_load(policy.read_text())["gates"] | {"soak": "10s"})
+    project.configure(project.PROD / "host_vars/localhost.yml", observability_profile="off")
+    types("git add --all && git commit --quiet --amend --no-edit")
+
+    said = approved(FIRST)
+    assert "not examined: readiness, observability" in said, "the plan names the checks that could not run"
+    passed = dict.fromkeys(("answer", "uptime", "network", "secrets", "admission"), "PASS")
+    assert project.verdicts("local") == passed | {"readiness": "UNKNOWN", "observability": "UNKNOWN"}
+
+    said = types(f"./slipway local-prod ship {FIRST}")
+    assert "it still answers" in said, "the soak ends with a request"
+    assert serving("local-prod") == FIRST
+    assert "They are healthy." in types("./slipway local-prod status --strict")
+
+
+def test_first_fault():
+    is_rolled_back("errors", "answered before this release, but now", "answers 500", "the template is missing")
+
+
+@pytest.mark.parametrize(
+    ("behavior", "cause"),
+    [
+        ("hangs", "gives no answer: no response within 10 s"),
+        ("loopback", "listens only on 127.0.0.1"),
+        ("wrong-port", "listens on port 3000, not on 8000"),
+    ],
+)
+def test_a_version_that_gives_no_answer_is_rolled_back(behavior, cause):
+    is_rolled_back(behavior, cause)
+
+
+@pytest.mark.parametrize(
+    ("behavior", "causes"),
+    [
+        ("ends", ("it crashes", "20 s after its start", "the licence has expired")),
+        ("worker-crashes", ("the process worker crashes", "the queue has no consumer group")),
+    ],
+)
+def test_a_version_that_crashes_later_fails_its_verification(behavior, causes):
+    good, version = stops_in_local(behavior, *causes)
+    again = types(f"./slipway local-prod ship {version}", ends=2)
+    assert "the last verification in local" in again, again
+    assert serving("local-stage") == FIRST
+    types("./slipway local rollback")
+    until(lambda: serving("local") == good, 20, despite=(AssertionError, ValueError))
+
+
+def test_a_variable_that_only_prod_lacks():
+    plain = [{"name": "shop", "source": "services/shop"}]
+    project.configure(project.INVENTORY, slipway_services=[plain[0] | {"variables": {"CURRENCY": "EUR"}}])
+    project.configure(project.PROD / "host_vars/localhost.yml", slipway_services=plain)
+    version = commit("needs-currency")
+    approved(version)
+    said = types(f"./slipway local-prod ship {version}", ends=2)
+    assert "Stopped at local-prod:" in said, said
+    assert "CURRENCY is not set" in said, said
+    until(lambda: serving("local-prod") == FIRST, 20, despite=(AssertionError, ValueError))
+    assert serving("local-stage") == version
+
+
+@pytest.mark.parametrize(("behavior", "status"), [("no-start-page", 404), ("login", 302), ("slow-start", 200)])
+def test_a_good_version_passes(behavior, status):
+    version = commit(behavior)
+    said = types("./slipway local deploy")
+    assert "local is available at" in said, said
+    assert f"/  {status}  " in said, said
+    said = types("./slipway local verify --no-rollout")
+    assert f"answers {status}" in said, said
+    assert "signed the verdicts" in said, said
+    assert serving("local") == version
+
+
+def test_removal():
+    project.remove()
+    assert not project.exists()
