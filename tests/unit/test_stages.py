@@ -42,7 +42,7 @@ BEFORE_ANY_CHANGE = {
 """Tasks that may end a play without saving."""
 OWN_STEPS = {f"{name}.yml" for name in (*get_args(Opening), *get_args(Ending), "check_and_lock")} - {RESULTS}
 OWN_MODULES = {"preflight", "results", "results_info", "backup_state"}
-READERS = re.compile(r"\w+_info|\w+_status|summary|aws_estimate|preflight|external_dns_records|promotion_waiting")
+READERS = re.compile(r"\w+_info|\w+_status|summary|aws_estimate|preflight|external_dns_records|promotion_(waiting|verdict)")
 
 
 def module(task: Task) -> str:
