@@ -355,7 +355,7 @@ suites:
   strangers-first:
     command: make strangers-test
     cleanup: make strangers-test ARGS="-k test_removal"
-    runs: &strangers [playbooks, slipway] # the commands of its project
+    runs: &strangers [examples/project, slipway] # the commands of its project
     reads: [tests/strangers]
     cost: 50
     always: first_fault
