@@ -36,6 +36,7 @@ def verdicts(result):
     return [(answer["verdict"], answer["status"]) for answer in result.answers]
 
 
+@pytest.mark.slow
 def test_each_status_below_500_is_an_answer_and_leaves_the_pods_alone(shop):
     for status in random.Random(91).sample([200, 204, 301, 302, 400, 401, 403, 404, 405, 410, 426, 429], 6):
         result = go(shop, Program(status, NO_ROUTE))
@@ -71,11 +72,13 @@ def test_a_version_that_fails_is_rolled_back_with_its_cause(shop, monkeypatch, p
     assert [revision.status for revision in history.read(shop.client, "hello", "hello")] == ["deployed", "failed"]
 
 
+@pytest.mark.slow
 def test_a_slow_start_is_waited_for(shop):
     go(shop, GOOD)
     assert verdicts(go(shop, Program(until=40))) == [("good", 200)]
 
 
+@pytest.mark.slow
 def test_a_failure_stays_if_no_version_before_has_answered(shop):
     for program in (BROKEN, Program(502)):
         result = go(shop, program)
@@ -84,6 +87,7 @@ def test_a_failure_stays_if_no_version_before_has_answered(shop):
 
 
 @pytest.mark.parametrize("way_back", [{"revision": "previous"}, {"program": BROKEN, "undo": False}])
+@pytest.mark.slow
 def test_a_rollback_is_never_undone(shop, way_back):
     go(shop, BROKEN)
     go(shop, GOOD)
@@ -92,6 +96,7 @@ def test_a_rollback_is_never_undone(shop, way_back):
     assert "a rollback is never undone" in result.warnings[0]
 
 
+@pytest.mark.slow
 def test_a_repeated_run_rolls_back_what_a_killed_one_has_left(shop):
     go(shop, GOOD)
 
@@ -116,6 +121,7 @@ def test_an_error_of_the_gateway_is_unknown_and_rolls_nothing_back(shop, status)
     assert f"the address answers {status}" in result.answers[0]["reason"]
 
 
+@pytest.mark.slow
 def test_an_address_out_of_reach_is_asked_inside_the_cluster(shop):
     untrusted = Gateway(shop.https_port)
     result = go(shop, Program(listens="pod"), gateway=untrusted)
@@ -135,6 +141,7 @@ def test_a_run_that_can_not_ask_says_so_at_once_and_rolls_nothing_back(shop):
     assert any(line.startswith("it is unknown whether shop answers") for line in shop.said)
 
 
+@pytest.mark.slow
 def test_the_address_alone_decides_if_the_pods_are_out_of_reach(shop):
     shop.forwards = shop.has_tools = False
     assert verdicts(go(shop, Program(404, b"no such order"))) == [("good", 404)]
@@ -142,6 +149,7 @@ def test_the_address_alone_decides_if_the_pods_are_out_of_reach(shop):
         go(shop, BROKEN)
 
 
+@pytest.mark.slow
 def test_the_login_does_not_answer_for_the_service(shop):
     shop.login, guarded = True, SCORE.replace("drainSeconds: 1", "login: [staff]")
     assert "answers 200 behind the login" in go(shop, GOOD, guarded).answers[0]["reason"]
@@ -149,6 +157,7 @@ def test_the_login_does_not_answer_for_the_service(shop):
         go(shop, BROKEN, guarded)
 
 
+@pytest.mark.slow
 def test_a_route_can_name_another_path_or_none(shop):
     go(shop, GOOD)
     other = SCORE.replace("port: http}", "port: http, verify: '/health?deep=a b'}")
@@ -160,6 +169,7 @@ def test_a_route_can_name_another_path_or_none(shop):
     assert "switches the request off" in result.answers[0]["reason"]
 
 
+@pytest.mark.slow
 def test_a_release_that_breaks_a_caller_is_rolled_back_but_not_for_a_bystander(shop):
     bystander = SCORE.replace("name: shop", "name: mail")
     caller = bystander + "  shop: {type: service}\n"

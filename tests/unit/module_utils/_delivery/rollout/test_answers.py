@@ -41,6 +41,7 @@ def go(api, tmp_path, monkeypatch):  # noqa: F811
         yield run
 
 
+@pytest.mark.slow
 def test_a_failing_version_beside_the_old_one_gets_no_user(go):
     go(Program(), BLUE_GREEN)
     with pytest.raises(Rejected, match="answers 500") as raised:
@@ -50,6 +51,7 @@ def test_a_failing_version_beside_the_old_one_gets_no_user(go):
     assert go.shop.running["shop"] == Program()
 
 
+@pytest.mark.slow
 def test_a_version_that_has_replaced_the_old_one_is_rolled_back_unless_it_is_a_way_back(go):
     tested = SCORE.replace("drainSeconds: 1", "smoke: {command: [check]}, rollout: {strategy: blueGreen}")
     assert [answer["status"] for answer in go(Program(), tested).answers] == [200]
