@@ -144,4 +144,6 @@ def lines(summary: Summary, check_mode: bool = False) -> list[str]:
 
 def write(summary: Summary, path: Path) -> None:
     """Write the JSON document atomically, so that nobody reads an incomplete file."""
-    files.write(path, json.dumps({stored.FIELD: FORMAT.version, **asdict(summary)}, indent=2) + "\n")
+    document = {stored.FIELD: FORMAT.version, **asdict(summary)}
+    del document["answers"]  # they are true only for a moment
+    files.write(path, json.dumps(document, indent=2) + "\n")
