@@ -53,7 +53,6 @@ def test_first_version():
     types("./slipway local add-prod")
     policy = project.PROD / "policy.yml"
     project.configure(policy, gates=yaml.safe_load(policy.read_text())["gates"] | {"soak": "10s"})
-    project.configure(project.PROD / "host_vars/localhost.yml", observability_profile="off")
     types("git add --all && git commit --quiet --amend --no-edit")
 
     said = approved(FIRST)
