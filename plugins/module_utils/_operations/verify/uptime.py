@@ -43,20 +43,19 @@ def check(
     workloads = _workloads(cluster, subject)
     pods = _pods(cluster, workloads)
     watched = {identity(pod) for pod in pods}
-    before = {_end_of(pod, crash) for pod in pods for crash in health.crashes(pod, now()) if crash.is_past}
+    before = {_end_of(pod, crash) for pod, crash in _crashes(pods, now()) if crash.is_past}
     seen: dict[str, Any] = {"pods": [pod["metadata"]["name"] for pod in pods]}
     if empty := [workload["metadata"]["name"] for workload in workloads if _lacks_pods(workload, pods)]:
         return Judgement(UNKNOWN, f"{' and '.join(empty)} has no pod to watch"), seen
     running_since: dict[str, float] = {}
     deadline = cluster.clock() + _WATCH_SECONDS
     while pods:
-        crashed = [(pod, crash) for pod in pods for crash in health.crashes(pod, now()) if _counts(pod, crash, before)]
+        crashed = [(pod, crash) for pod, crash in _crashes(pods, now()) if _counts(pod, crash, before)]
         if crashed:
             return _failure(cluster, *crashed[0]), seen
         left = AGE_SECONDS - min(_age(pod, now(), running_since, cluster.clock()) for pod in pods)
         if left <= 0:
-            count = "its pod has" if len(pods) == 1 else f"its {len(pods)} pods have"
-            return Judgement(PASS, f"{count} run for at least {AGE_SECONDS:.0f} s without a crash"), seen
+            return _success(len(pods)), seen
         if cluster.clock() >= deadline:
             return Judgement(UNKNOWN, f"not all of its pods have run for {AGE_SECONDS:.0f} s yet"), seen
         say(Passing(f"watching the new pods of {subject.service} for crashes"))
@@ -72,6 +71,10 @@ def _workloads(cluster: Cluster, subject: Subject) -> list[Object]:
 
 def _pods(cluster: Cluster, workloads: Sequence[Object]) -> list[Object]:
     return [dict(pod) for workload in workloads for pod in running.living(pods_of(cluster, workload))]
+
+
+def _crashes(pods: Sequence[Object], now: datetime) -> list[tuple[Object, Crash]]:
+    return [(pod, crash) for pod in pods for crash in health.crashes(pod, now)]
 
 
 def _lacks_pods(workload: Object, pods: Sequence[Object]) -> bool:
@@ -105,6 +108,11 @@ def _counts(pod: Object, crash: Crash, before: Ends) -> bool:
     if seconds >= AGE_SECONDS and crash.end.get("exitCode") == 0 and parts.process_of(pod):
         return False
     return seconds >= _FALSE_START_SECONDS or not crash.is_past or _end_of(pod, crash) not in before
+
+
+def _success(pods: int) -> Judgement:
+    subject = "its pod has" if pods == 1 else f"its {pods} pods have"
+    return Judgement(PASS, f"{subject} run for at least {AGE_SECONDS:.0f} s without a crash")
 
 
 def _failure(cluster: Cluster, pod: Object, crash: Crash) -> Judgement:
