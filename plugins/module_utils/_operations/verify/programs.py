@@ -32,13 +32,17 @@ wait
 Prints a line for each: the number, the times of begin and end, and ``answer TEXT`` or an error.
 """
 
+# A shell hands on no variable with a name such as db.password, so they are read from /proc.
 _DIGEST = """IFS= read -r _slipway_salt
 _slipway_value() {
   if [ "$1" = file ]; then
     _slipway cat "$2"
-  else
-    _slipway awk 'BEGIN { if (!(ARGV[1] in ENVIRON)) exit 1; printf "%s", ENVIRON[ARGV[1]] }' "$2"
+    return
   fi
+  while IFS= read -r -d '' _slipway_entry; do
+    case $_slipway_entry in "$2="*) printf %s "${_slipway_entry#"$2="}"; return ;; esac
+  done </proc/$$/environ
+  return 1
 }
 while [ $# -gt 0 ]; do
   if _slipway_value "$1" "$2" >/dev/null 2>&1; then

@@ -8,7 +8,7 @@ import socket
 import subprocess
 import threading
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from types import SimpleNamespace
 
 import pytest
@@ -42,7 +42,8 @@ def server(answer):
         with listener.accept()[0] as connection:
             heard.append(connection.recv(64))
             connection.sendall(answer)
-            connection.recv(1)
+            with suppress(ConnectionResetError):  # the caller need not read everything
+                connection.recv(1)
 
     with socket.create_server(("127.0.0.1", 0)) as listener:
         thread = threading.Thread(target=talk, daemon=True)
