@@ -14,6 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.heads import FinalResponse
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.proxies import credentials, proxy_of
 
 REQUEST_SECONDS = 10.0
@@ -90,6 +92,7 @@ class HttpEndpoint:
         """Send a request like ``send``, but read only ``most(status)`` bytes of the body, which may be a stream.
 
         Raise ``Unconnected`` if there is no connection within 3 s, and another of ``FAILURES`` without a response.
+        A body of a known length up to 1 MiB is no stream, so it must arrive whole.
         """
         with closing(self._connection()) as connection:
             connection.timeout = CONNECT_SECONDS
@@ -100,7 +103,11 @@ class HttpEndpoint:
             connection.sock.settimeout(REQUEST_SECONDS)
             with self._request(connection, path, headers, body) as answer:
                 received = {name.lower(): value for name, value in answer.getheaders()}
-                return Response(answer.status, received, _beginning(answer, most(answer.status)))
+                promised = answer.length if answer.length and answer.length <= MIB else 0
+                arrived = _beginning(answer, max(promised, most(answer.status)))
+        if len(arrived) < promised:
+            raise http.client.IncompleteRead(b"", promised)
+        return Response(answer.status, received, arrived)
 
     def _connection(self) -> _Connection:
         if not self._proxy:
@@ -132,6 +139,8 @@ def _beginning(answer: http.client.HTTPResponse, most: int) -> bytes:
 
 class _Connection(http.client.HTTPConnection):
     """HTTP(S) to an address, with the name of the URL in SNI and Host."""
+
+    response_class = FinalResponse
 
     def __init__(self, address: str, port: int, name: str, context: ssl.SSLContext | None, tunnel: Callable[[], socket.socket] | None = None) -> None:
         super().__init__(address, port, timeout=REQUEST_SECONDS)

@@ -8,6 +8,7 @@ import socket
 from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass
+from http.client import IncompleteRead
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
@@ -126,6 +127,8 @@ def _silence(error: Exception) -> Reply:
         return Reply(problem=f"no response within {REQUEST_SECONDS:.0f} s")
     if isinstance(error, ConnectionError):
         return Reply(problem="the connection is refused or closed")
+    if isinstance(error, IncompleteRead):
+        return Reply(problem="the response stops before the end of its body")
     return Reply(problem="the response is not HTTP")
 
 
