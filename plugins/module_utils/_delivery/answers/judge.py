@@ -41,6 +41,7 @@ class Answer(Covered):
     """The verdict on a request. ``status``: the service's own; 0 if none is known.
 
     ``down``: the error that users get at the address, whoever causes it. ``log``: the last lines of a failing pod.
+    ``outside``: the status at the address.
     """
 
     request: Request
@@ -49,6 +50,7 @@ class Answer(Covered):
     status: int = 0
     down: str = ""
     log: tuple[str, ...] = ()
+    outside: int = 0
 
     @property
     def good(self) -> bool:
@@ -80,14 +82,17 @@ def switched_off(request: Request) -> Answer:
 def of_round(request: Request, seen: Round) -> Answer:
     is_down = seen.address.is_silence or (seen.address.status >= 500 and seen.address.status != request.status)
     answer = _with_pod(request, seen) if seen.pod.status else _without_pod(request, seen)
-    return replace(answer, down=_told(seen.address) if is_down else "")
+    return replace(answer, down=_told(seen.address) if is_down else "", outside=seen.address.status)
 
 
 def of_rounds(answers: Sequence[Answer]) -> Answer:
     """Judge a request whose last round was not good."""
     failures = [answer for answer in answers[-_LAST_ROUNDS:] if answer.bad]
     needed = min(REPEATS, len(answers))
-    if len(failures) >= needed:
+    # A service that fails only some requests may do so at the address, while its pod happens to answer.
+    own_statuses = {failure.status for failure in failures if failure.status >= 500}
+    echoes = [answer for answer in answers[-_LAST_ROUNDS:] if not answer.bad and answer.outside in own_statuses]
+    if len(failures) + len(echoes) >= needed:
         return failures[-1]
     last = answers[-1]
     if sum(bool(answer.down) for answer in answers[-_LAST_ROUNDS:]) < needed:
@@ -124,7 +129,8 @@ def _with_pod(request: Request, seen: Round) -> Answer:
     if not address.sent:
         return _good(request, status, f" inside the cluster; {_told(address)}", "the address")
     if address.is_silence or address.doubtful or address.status >= 500:
-        doubt = f"answers {status} inside the cluster, but {_told(address)}: check the gateway and its route"
+        causes = "check the gateway and its route, and that the program always answers, in HTTP without TLS"
+        doubt = f"answers {status} inside the cluster, but {_told(address)}: {causes}"
         return Answer(request, Verdict.UNKNOWN, doubt, status)
     if request.guarded:
         return _good(request, status, " behind the login")

@@ -61,7 +61,7 @@ _EXTENSIONS: Schema = {
     "x-expected": "a list of extensions, for example [pg_trgm, vector]",
 }
 AUTOSCALER = "horizontal-pod-autoscaler"
-_ASKED = "the path that releases and verifications ask, such as /health, or false"
+_ASKED = "a path for releases to ask, such as /health, or false without quotes"
 _PORT: Schema = {"type": ["integer", "string"], "x-expected": "the number or the name of a port"}
 
 TYPES: dict[str, ResourceType] = {

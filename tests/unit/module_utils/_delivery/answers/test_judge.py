@@ -65,6 +65,13 @@ def test_only_repeated_failures_count():
     assert judge.of_rounds([bad, good, bad, good, bad]).bad
 
 
+def test_failures_at_the_address_count_once_the_pod_has_given_the_same():
+    pairs = ((200, 500), (500, 200), (502, 200))
+    own, outside, other = (Round(Reply(address), Reply(pod), probed=True) for address, pod in pairs)
+    for rounds, is_bad in (([outside, own, outside], True), ([outside] * 3, False), ([other, own, other], False)):
+        assert judge.of_rounds([judge.of_round(PLAIN, seen) for seen in rounds]).bad == is_bad
+
+
 def test_listeners_are_read_from_both_tables():
     tables = """  sl  local_address rem_address   st
    0: 0100007F:1F40 00000000:0000 0A 00000000:00000000
