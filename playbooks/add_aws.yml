@@ -5,6 +5,9 @@
   hosts: all
   gather_facts: false
   tasks:
+    - name: Choose the host that acts
+      ansible.builtin.import_tasks: tasks/one_host.yml
+
     - name: Check the inventory
       ansible.builtin.import_tasks: tasks/inventory.yml
 

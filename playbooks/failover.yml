@@ -59,6 +59,9 @@
   hosts: all
   gather_facts: false
   tasks:
+    - name: Choose the host that acts
+      ansible.builtin.import_tasks: tasks/one_host.yml
+
     - name: Show what is left to do
       ansible.builtin.debug:
         msg:

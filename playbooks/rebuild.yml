@@ -22,6 +22,9 @@
        release_result, backup_result]
     __slipway_first: "{{ 'kind_result' not in __slipway_returned.results }}"
   pre_tasks:
+    - name: Choose the host that acts
+      ansible.builtin.import_tasks: tasks/one_host.yml
+
     - name: End this play if a service is named, or a failover has nothing more to do
       ansible.builtin.meta: end_play
       when: service is defined or (__failover is defined and (ansible_check_mode or __failover.change | length == 0))

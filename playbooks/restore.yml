@@ -13,6 +13,9 @@
     slipway_stage: restore
     slipway_needs: [cluster_result]
   pre_tasks:
+    - name: Choose the host that acts
+      ansible.builtin.import_tasks: tasks/one_host.yml
+
     - name: End this play if no service is named
       ansible.builtin.meta: end_play
       when: service is not defined

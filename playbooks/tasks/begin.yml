@@ -1,5 +1,8 @@
 ---
 # The opening of every play. The row of slipway_stage in _environment/model/stages.py says which of these steps it has.
+- name: Choose the host that acts
+  ansible.builtin.import_tasks: one_host.yml
+
 - name: Check the inventory
   ansible.builtin.import_tasks: "{{ 'inventory.yml' | slipway.platform.in_stage(slipway_stage) }}"
 

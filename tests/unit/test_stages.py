@@ -88,7 +88,7 @@ def faults(path: Path, play: Task) -> Iterator[str]:
         return
     found = [(name, task) for name, task in steps(path, own_tasks(play), stage, (BEGIN, END)) if name]
     names = [name for name, _ in found]
-    if next((name for name in names if name != "end_play"), "") != BEGIN:
+    if next((name for name in names if name not in ("end_play", "one_host.yml")), "") != BEGIN:
         yield f"import tasks/{BEGIN} before any module"
     elif END not in names:
         yield f"import tasks/{END} after the last change; the row in {TABLE} says what it saves"
