@@ -70,7 +70,8 @@ def part_of(module: str) -> str:
 
 
 def module_row(name: str) -> str:
-    return f"| [{name}](modules/{name}.md) | {sentence(documentation(name)['short_description'])} |"
+    summary = documentation(name)["short_description"].removeprefix("(internal) ")
+    return f"| [{name}](modules/{name}.md) | {sentence(summary)} |"
 
 
 def architecture_page() -> str:

@@ -2,25 +2,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-
-class ModuleDocFragment:
-    """Options of the connection to AWS."""
-
-    DOCUMENTATION = r"""
+_KEYS = r"""
 options:
+  access_key: {description: ID of an access key., type: str, aliases: [aws_access_key_id, aws_access_key]}
+  secret_key: {description: Secret of O(access_key)., type: str, aliases: [aws_secret_access_key, aws_secret_key]}
+  session_token: {description: Token of a temporary O(access_key)., type: str, aliases: [aws_session_token]}
+  aws_ca_bundle: {description: File with the CAs of AWS's endpoints., type: path}
+"""
+_PLACE = r"""
   region:
-    description: AWS region, such as V(eu-central-1).
+    description: AWS region, such as V(eu-central-1). The default is C(AWS_REGION), C(AWS_DEFAULT_REGION), or that of the profile.
     type: str
-    required: true
+    aliases: [aws_region]
   profile:
     description: >-
-      AWS configuration profile. Credentials are never passed as options; boto3 finds them in the environment, this profile, SSO or the machine's own role.
+      AWS configuration profile. Without it or O(access_key), boto3 finds credentials in the environment, by SSO, or in the machine's own role.
     type: str
     default: ""
+    aliases: [aws_profile]
   endpoint_url:
     description: Endpoint URL for all AWS services, instead of the AWS default. O(endpoint_urls) takes precedence.
     type: str
     default: ""
+    aliases: [aws_endpoint_url]
   endpoint_urls:
     description: Endpoint URLs for single services, by boto3 service name, such as C({"eks":"https://vpce-0123.eks.eu-central-1.vpce.amazonaws.com"}).
     type: dict
@@ -32,6 +36,13 @@ options:
 requirements:
   - boto3 >= 1.40
 """
+
+
+class ModuleDocFragment:
+    """Options of the connection to AWS."""
+
+    KEYS = _KEYS
+    DOCUMENTATION = _KEYS + _PLACE
 
     TAGS = r"""
 options:

@@ -10,7 +10,14 @@ class ModuleDocFragment:
 attributes:
   action:
     support: full
-    description: Runs on the controller. In a play for another host, it does so with a warning, unless the task has C(delegate_to=localhost).
+    description:
+      - Runs on the controller. In a play for another host, it does so with a warning, unless the task has C(delegate_to=localhost).
+      - Hosts that give it the same options take turns, so the first makes the change, and the others find it made.
+  files:
+    support: full
+    description:
+      - A relative path counts from the working folder. If nothing is there, it counts from the role or the playbook, or their folder C(files).
+      - Keys, certificates, logins and secrets may be in files that ansible-vault has encrypted.
   environment:
     support: full
     description:

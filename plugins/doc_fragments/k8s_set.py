@@ -8,10 +8,6 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
-  kubeconfig:
-    description: Path to the kubeconfig. In check mode it may not exist yet; every object is then reported as to be created.
-    type: path
-    required: true
   name:
     description: Name of the set of objects, unique within O(namespace).
     type: str

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: autoscaler_info
-short_description: Warn of autoscalers that get no metrics
+short_description: (internal) Warn of autoscalers that get no metrics
 version_added: 0.1.0
 description:
   - Finds the HorizontalPodAutoscalers that scale by processor time or memory in a cluster that does not serve these metrics. A warning names them and the

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_access
-short_description: Give the pods of a namespace one repository of the backup storage
+short_description: (internal) Give the pods of a namespace one repository of the backup storage
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

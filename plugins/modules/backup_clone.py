@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_clone
-short_description: Copy the data of another environment beside the live data
+short_description: (internal) Copy the data of another environment beside the live data
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

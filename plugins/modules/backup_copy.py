@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_copy
-short_description: Swap, list or delete copies beside the live data
+short_description: (internal) Swap, list or delete copies beside the live data
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

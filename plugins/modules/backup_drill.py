@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_drill
-short_description: Restore all backups into a closed namespace, and compare them with their source
+short_description: (internal) Restore all backups into a closed namespace, and compare them with their source
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

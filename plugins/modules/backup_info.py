@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_info
-short_description: List the restore points in the backup storage
+short_description: (internal) List the restore points in the backup storage
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

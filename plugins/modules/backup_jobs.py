@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_jobs
-short_description: Ensure a CronJob for each part that restic saves
+short_description: (internal) Ensure a CronJob for each part that restic saves
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

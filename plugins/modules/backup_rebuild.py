@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_rebuild
-short_description: Carry out a step of the rebuild of an environment
+short_description: (internal) Carry out a step of the rebuild of an environment
 version_added: 0.1.0
 description:
   - C(playbooks/rebuild.yml) runs the roles between these steps. Each step can be repeated, and none deletes data or a backup.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_record
-short_description: Sign the outcome of a drill, and record it in its environment
+short_description: (internal) Sign the outcome of a drill, and record it in its environment
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_region
-short_description: Carry out a step of a failover, or refuse a run in the region that it has left
+short_description: (internal) Carry out a step of a failover, or refuse a run in the region that it has left
 version_added: 0.1.0
 description:
   - C(playbooks/failover.yml) runs these steps around a rebuild. Each can be repeated, and none calls the lost region.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_restore
-short_description: Restore the data of a service beside the live data
+short_description: (internal) Restore the data of a service beside the live data
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_save
-short_description: Save data now, as a restore point with a name
+short_description: (internal) Save data now, as a restore point with a name
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

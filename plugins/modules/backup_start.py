@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_start
-short_description: Keep an environment from starting empty in silence
+short_description: (internal) Keep an environment from starting empty in silence
 version_added: 0.1.0
 description:
   - Looks for data that the environment lacks, and that the backup storage or a final snapshot of RDS has. Names it, and

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_state
-short_description: Save the secrets, records, CA and released images of an environment
+short_description: (internal) Save the secrets, records, CA and released images of an environment
 version_added: 0.1.0
 description:
   - Saves them with restic, unless the backup storage has exactly these already. No file on the controller gets a

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_status
-short_description: Show the age of the last backups and of the last drill
+short_description: (internal) Show the age of the last backups and of the last drill
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_store
-short_description: Create the backup storage for an environment's backups, and wrap its password for named people
+short_description: (internal) Create the backup storage for an environment's backups, and wrap its password for named people
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_velero
-short_description: Ensure a location and schedules for Velero
+short_description: (internal) Ensure a location and schedules for Velero
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

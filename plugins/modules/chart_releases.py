@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: chart_releases
-short_description: Find the Helm releases of the role charts, and unlock interrupted ones
+short_description: (internal) Find the Helm releases of the role charts, and unlock interrupted ones
 version_added: 0.1.0
 description:
   - Compares Helm's releases with the list that the role charts keeps. Fails if a release of somebody else would be replaced or removed.

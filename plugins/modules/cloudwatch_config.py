@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cloudwatch_config
-short_description: Compute the alarms, dashboards and notices of an environment on AWS
+short_description: (internal) Compute the alarms, dashboards and notices of an environment on AWS
 version_added: 0.1.0
 author:
   - Slipway maintainers (@slipway)

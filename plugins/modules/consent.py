@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: consent
-short_description: Confirm and record a change of data in an environment with a policy
+short_description: (internal) Confirm and record a change of data in an environment with a policy
 version_added: 0.1.0
 description:
   - If the policy exists, the task fails unless O(answer) is the environment's name. It then records in the cluster who began the change, and when.

@@ -16,10 +16,6 @@ description:
     workloads can't be read.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   environment:
     description: Name of the environment.
     type: str
@@ -85,7 +81,7 @@ options:
     description: Result of M(slipway.platform.aws_estimate), for the costs besides nodes and volumes.
     type: dict
     default: {}
-extends_documentation_fragment: [slipway.platform.score, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.score, slipway.platform.controller]
 """
 
 EXAMPLES = r"""

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: door
-short_description: Note the way to an environment for the script slipway
+short_description: (internal) Note the way to an environment for the script slipway
 version_added: 0.1.0
 description:
   - Writes the settings that C(./slipway) needs into a file, and whether they come from files alone.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ecr_tags
-short_description: Keep the tags of images below the limit of Amazon ECR
+short_description: (internal) Keep the tags of images below the limit of Amazon ECR
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: environment_sleep
-short_description: Stop the services, scheduled jobs and databases of an environment, and start them again
+short_description: (internal) Stop the services, scheduled jobs and databases of an environment, and start them again
 version_added: 0.1.0
 description:
   - Carries out a step of C(sleep.yml) or C(wake.yml). The run must have the environment's Lease (M(slipway.platform.lease)).

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: environment_status
-short_description: Show all that playbooks/status.yml shows, in a single task
+short_description: (internal) Show all that playbooks/status.yml shows, in a single task
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -33,10 +33,6 @@ description:
     and configuration stay the same. If a new pod does not become ready, the old ones stay. A service that a release has to stop is not tried.
   - The task does not fail because of a bad verdict; the playbook decides how to react.
 options:
-  kubeconfig:
-    description: Path to the kubeconfig of the cluster.
-    type: path
-    required: true
   namespace:
     description: Namespace of the service.
     type: str
@@ -152,7 +148,7 @@ options:
       say so.
     type: bool
     default: false
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
 attributes:
   check_mode:
     support: none

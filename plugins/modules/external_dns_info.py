@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: external_dns_info
-short_description: Find the external-dns that publishes the routes of an environment
+short_description: (internal) Find the external-dns that publishes the routes of an environment
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: flux_sync
-short_description: Point the Flux of a cluster at the GitOps repository of an environment
+short_description: (internal) Point the Flux of a cluster at the GitOps repository of an environment
 version_added: 0.1.0
 description:
   - Applies the objects of the C(flux.yaml) that M(slipway.platform.manifest_tree) writes, and the Secret with the login for the repository.

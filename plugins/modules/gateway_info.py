@@ -14,10 +14,6 @@ description:
     network policies can't admit its pods.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   gateway:
     description: The Gateway, and the facts about it that the cluster does not tell.
     type: dict
@@ -86,7 +82,7 @@ options:
         description: Prefix of the path.
         type: str
         default: /
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
 attributes:
   check_mode:
     description: Only reads. If the kubeconfig does not exist yet, it warns and checks nothing.

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: go_program
-short_description: Compile Go programs into the machine's cache
+short_description: (internal) Compile Go programs into the machine's cache
 version_added: 0.1.0
 author:
   - Slipway maintainers (@slipway)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: guests
-short_description: Write the inventories and keys of local-stage and local-prod
+short_description: (internal) Write the inventories and keys of local-stage and local-prod
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

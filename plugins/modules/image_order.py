@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: image_order
-short_description: Build ordered images without access to the registry
+short_description: (internal) Build ordered images without access to the registry
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -16,10 +16,6 @@ description:
   - While it waits, a progress line names the objects that are left and what blocks their deletion, such as finalizers.
   - If the API does not answer or denies access, the module does not fail. RV(reached) is then false, and the content of the cluster is unknown.
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   namespaces:
     description:
       - Namespaces to delete, in this order. Missing namespaces are ignored. Namespaces that every cluster has, such as C(kube-system), are never deleted.
@@ -41,7 +37,7 @@ options:
     description: Time limit for the whole removal, in seconds.
     type: int
     default: 900
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
 attributes:
   check_mode:
     description: Lists the objects that would be deleted.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeconfig
-short_description: Write a kubeconfig for an environment's services
+short_description: (internal) Write a kubeconfig for an environment's services
 version_added: 0.1.0
 description:
   - Writes a kubeconfig with only the environment's cluster, and with the namespace of its services. The environment is not changed.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lease
-short_description: Let one run at a time change an environment
+short_description: (internal) Let one run at a time change an environment
 version_added: 0.1.0
 description:
   - Takes the environment's Lease in its cluster. A process beside the run renews it, and gives it back when C(ansible-playbook) ends.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: observability_cluster_info
-short_description: Check that a cluster can take the programs for metrics and logs
+short_description: (internal) Check that a cluster can take the programs for metrics and logs
 version_added: 0.1.0
 description:
   - Chooses the StorageClass of each store, and the nodes that can run images from this machine.

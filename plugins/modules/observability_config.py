@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: observability_config
-short_description: Compute the configuration of metrics, alerts and dashboards
+short_description: (internal) Compute the configuration of metrics, alerts and dashboards
 version_added: 0.1.0
 author:
   - Slipway maintainers (@slipway)

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: observability_stack_info
-short_description: Check that a team's Prometheus, Loki and tracing can be used
+short_description: (internal) Check that a team's Prometheus, Loki and tracing can be used
 version_added: 0.1.0
 description:
   - Fails with all obstacles at once, such as an address that does not answer, wrong credentials, or a Prometheus that would not pick up Slipway's monitors.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: one_off
-short_description: Run a command in a new pod of a service's release
+short_description: (internal) Run a command in a new pod of a service's release
 version_added: 0.1.0
 description:
   - The pod has the image, variables, files, volumes and outgoing connections of the running release, and gets no requests.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: own_secret
-short_description: Set, replace or remove the values of secrets
+short_description: (internal) Set, replace or remove the values of secrets
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

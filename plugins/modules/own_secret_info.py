@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: own_secret_info
-short_description: Find the secrets that still need a value from a person
+short_description: (internal) Find the secrets that still need a value from a person
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

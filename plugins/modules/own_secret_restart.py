@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: own_secret_restart
-short_description: Replace the pods that began with an earlier value of a secret
+short_description: (internal) Replace the pods that began with an earlier value of a secret
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

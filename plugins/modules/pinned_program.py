@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pinned_program
-short_description: Download a pinned program into the machine's cache
+short_description: (internal) Download a pinned program into the machine's cache
 version_added: 0.1.0
 author:
   - Slipway maintainers (@slipway)

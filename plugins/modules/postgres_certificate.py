@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: postgres_certificate
-short_description: Make a running PostgreSQL server use a new certificate without closing connections
+short_description: (internal) Make a running PostgreSQL server use a new certificate without closing connections
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

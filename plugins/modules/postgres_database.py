@@ -87,7 +87,8 @@ options:
     description: Name of a role with C(pg_monitor) and without a password, for a metrics exporter on the unix socket. If empty, no such role is created.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login,
+  slipway.platform.aws.keys, slipway.platform.controller]
 attributes:
   check_mode:
     description: Only reads.

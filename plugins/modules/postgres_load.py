@@ -17,6 +17,7 @@ description:
 extends_documentation_fragment:
   - slipway.platform.postgres_server
   - slipway.platform.postgres_server.login
+  - slipway.platform.aws.keys
   - slipway.platform.postgres_server.database
   - slipway.platform.controller
 attributes:

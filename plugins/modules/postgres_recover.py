@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: postgres_recover
-short_description: Restore the whole PostgreSQL server onto its empty volume
+short_description: (internal) Restore the whole PostgreSQL server onto its empty volume
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

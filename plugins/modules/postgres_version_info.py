@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: postgres_version_info
-short_description: Decide which major version of PostgreSQL a server or a client gets
+short_description: (internal) Decide which major version of PostgreSQL a server or a client gets
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

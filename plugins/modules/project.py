@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: project
-short_description: Write the files of a new project
+short_description: (internal) Write the files of a new project
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: promotion_images
-short_description: Find the image that each service of an environment should run, from its records
+short_description: (internal) Find the image that each service of an environment should run, from its records
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

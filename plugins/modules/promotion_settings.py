@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: promotion_settings
-short_description: Record the settings that provisioning has applied
+short_description: (internal) Record the settings that provisioning has applied
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

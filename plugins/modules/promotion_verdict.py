@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: promotion_verdict
-short_description: Fail while the last verification of a promoted image has failed
+short_description: (internal) Fail while the last verification of a promoted image has failed
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: promotion_waiting
-short_description: Keep, list and remove the waiting promotions of an environment
+short_description: (internal) Keep, list and remove the waiting promotions of an environment
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -53,6 +53,7 @@ options:
     version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.k8s_set
+  - slipway.platform.cluster
   - slipway.platform.asking
   - slipway.platform.controller
 attributes:

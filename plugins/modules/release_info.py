@@ -13,10 +13,6 @@ description:
   - If the cluster does not exist yet, the result is empty and the module does not fail.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   name:
     description: Name of the release, as given to M(slipway.platform.release).
     type: str
@@ -25,7 +21,7 @@ options:
     description: Namespace of the release.
     type: str
     required: true
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
 attributes:
   check_mode:
     description: Only reads.

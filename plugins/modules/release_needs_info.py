@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: release_needs_info
-short_description: Find the host names and charts that releases still need
+short_description: (internal) Find the host names and charts that releases still need
 version_added: 0.1.0
 description:
   - Reads the running, the pending and the previous revision of each release in some namespaces, and returns what a role must keep for them although its

@@ -16,10 +16,6 @@ description:
   - Removes the servers of resources that are no longer listed, unless the running, the pending or the previous revision of a release needs them. Their volumes
     are kept, and used again if the resource returns.
 options:
-  kubeconfig:
-    description: Kubeconfig of the cluster. It may be missing in check mode, which then reports everything as created.
-    type: path
-    required: true
   type:
     description: Type of the resources in C(score.yaml). It also names the port of the containers that services connect to.
     type: str
@@ -169,7 +165,7 @@ options:
     description: Time limit for all servers to become ready, in seconds.
     type: int
     default: 300
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
 attributes:
   check_mode:
     description: Only reads. The version of a binding that would be created is V(known-after-apply).

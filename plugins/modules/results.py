@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: results
-short_description: Store the results of roles for later runs
+short_description: (internal) Store the results of roles for later runs
 version_added: 0.1.0
 description:
   - Writes each value to its own JSON file, to be read by M(slipway.platform.results_info). With these files, a single role can run on an existing

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: results_info
-short_description: Read the results of roles from an earlier run
+short_description: (internal) Read the results of roles from an earlier run
 version_added: 0.1.0
 description:
   - Reads the files that M(slipway.platform.results) wrote.

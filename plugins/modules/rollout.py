@@ -107,6 +107,7 @@ options:
 extends_documentation_fragment:
   - slipway.platform.signer.optional
   - slipway.platform.k8s_set
+  - slipway.platform.cluster
   - slipway.platform.asking
   - slipway.platform.controller
 attributes:

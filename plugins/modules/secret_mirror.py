@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: secret_mirror
-short_description: Keep secrets on a team's server and deliver copies of them
+short_description: (internal) Keep secrets on a team's server and deliver copies of them
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: service_rules_info
-short_description: Let vmalert check the rules of the services
+short_description: (internal) Let vmalert check the rules of the services
 version_added: 0.1.0
 description:
   - Gives the files C(observability/*.rules.yml) of the services to C(vmalert -dryRun), and fails with file and line of each rule that it refuses.

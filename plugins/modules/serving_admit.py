@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: serving_admit
-short_description: Refuse a release with rejected images, or with services that were not promoted
+short_description: (internal) Refuse a release with rejected images, or with services that were not promoted
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: serving_attach
-short_description: Attach to running images the descriptions that they run with
+short_description: (internal) Attach to running images the descriptions that they run with
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: serving_info
-short_description: Find the images and descriptions that a run must keep
+short_description: (internal) Find the images and descriptions that a run must keep
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

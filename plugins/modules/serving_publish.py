@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: serving_publish
-short_description: Make the registry tell which images an environment runs
+short_description: (internal) Make the registry tell which images an environment runs
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:

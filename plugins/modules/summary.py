@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: summary
-short_description: Show the results of a run and save them as JSON
+short_description: (internal) Show the results of a run and save them as JSON
 version_added: 0.1.0
 description:
   - Prints the URLs of the services, their images by digest, the duration of each stage and suggested next steps.

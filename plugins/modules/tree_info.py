@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: tree_info
-short_description: Compare the committed services of a GitOps repository with those that run
+short_description: (internal) Compare the committed services of a GitOps repository with those that run
 version_added: 0.1.0
 description:
   - Shows the committed and the running version of each service, and where a release stands that is not committed, pushed, fetched, applied or ready.

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: unused_data
-short_description: List or delete the databases and volumes that no service uses
+short_description: (internal) List or delete the databases and volumes that no service uses
 version_added: 0.1.0
 description:
   - Finds the data that Slipway created, and that neither the inventory nor any workload uses. That includes the volumes of servers such as MariaDB.
@@ -34,7 +34,8 @@ options:
     description: The command that deletes data. If set, a line names the unused data and this command.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login, slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login,
+  slipway.platform.aws.keys, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Deletes nothing.

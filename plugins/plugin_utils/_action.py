@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ansible imp
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, printable
-from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords, _numbers
+from ansible_collections.slipway.platform.plugins.plugin_utils import _habits, _keywords, _numbers, _turns
 
 Work = Callable[[dict[str, Any], bool, Progress], Result]
 
@@ -34,7 +34,7 @@ _PR_SET_PDEATHSIG = 1  # linux/prctl.h
 
 _KEYS, _PASSWORDS = ["key_file", "kms_key", "transit_key"], ["password_file", "password_variable"]
 _SHARED_RULES: Mapping[str, Any] = {
-    "credentials.password": {"no_log": True},
+    **{name: {"no_log": True} for name in ("credentials.password", "api_key", "secret_key", "session_token")},
     "signer": {
         "mutually_exclusive": [_KEYS, _PASSWORDS, *([key, password] for key in _KEYS[1:] for password in _PASSWORDS)],
         "required_one_of": [_KEYS],
@@ -119,6 +119,10 @@ def _show(line: str) -> None:
     Display().display(Passing(text) if isinstance(line, Passing) else text)
 
 
+def _hide(_line: str) -> None:
+    """With no_log, neither progress nor tables are shown."""
+
+
 class CoreAction(ActionBase):
     """An action that validates its arguments and passes them to the core, on the controller.
 
@@ -162,7 +166,10 @@ class CoreAction(ActionBase):
         fence.RUN.path = Path(constants.DEFAULT_LOCAL_TMP, "lease.json")  # type: ignore[attr-defined]
         fence.RUN.check(writes=False)
         modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
-        result = to_json(self.work(checked.validated_parameters, self._task.check_mode, _show))
+        habits = _habits.applied(self.argument_spec, checked.validated_parameters, self._task, self._loader)
+        progress = _hide if getattr(self._task, "no_log", False) else _show
+        with _turns.taken(self._task, variables), habits as params:
+            result = to_json(self.work(params, self._task.check_mode, progress))
         return result | {"diff": []} if self.diff_if_shown and not self._task.diff else result
 
     def _validated(self) -> ValidationResult:

@@ -17,7 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import docu
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES
 from support.rules import for_all
 from support.steps import brought_in
-from support.tree import CHECKOUT, PLUGINS, documentation, load_yaml, module_names, plugin, role_names, tasks_of
+from support.tree import CHECKOUT, PLUGINS, documentation, is_step, load_yaml, module_names, plugin, role_names, tasks_of
 
 ROLES = CHECKOUT / "roles"
 SHARED_TAGS = (["ingress", "observability"],)  # the gateway creates the namespace of the pages, so that check comes before either role
@@ -301,7 +301,9 @@ def members(group: str) -> list[str]:
 
 
 def test_every_module_that_needs_a_cluster_takes_the_kubeconfig_of_its_group() -> None:
-    assert members("k8s") == [name for name in module_names() if documentation(name).get("options", {}).get("kubeconfig", {}).get("required")]
+    taken = {name: documentation(name).get("options", {}) for name in module_names()}
+    needing = [name for name, own in taken.items() if "api_key" in own or own.get("kubeconfig", {}).get("required")]
+    assert members("k8s") == needing
 
 
 @pytest.mark.parametrize("group", ["aws", "registry_access"])
@@ -430,6 +432,8 @@ def test_a_module_documents_itself(name: str) -> None:
     problems += [f"attribute {key} is missing" for key in ("check_mode", "diff_mode", "become") if key not in document.get("attributes", {})]
     background = document["attributes"].get("async", {}).get("support") == "full"
     problems += [] if background == plugin("action", name).ActionModule._supports_async else ["the attribute async differs from the action"]
+    is_marked = document["short_description"].startswith("(internal) ")
+    problems += [] if is_marked == is_step(name) else ["a step, and no other module, begins with (internal)"]
     problems += [f"module is {document.get('module')}"] if document.get("module") != name else []
     examples = yaml.safe_load(module.EXAMPLES) or []
     used = {key for task in examples for key in task if "." in key}

@@ -1,0 +1,136 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give every module's options the meaning that they have elsewhere in Ansible. The core gets plain paths."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+from collections.abc import Iterator, Mapping
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleError
+from ansible_collections.slipway.platform.plugins.module_utils._base import variables
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import named
+
+_VAULT = b"$ANSIBLE_VAULT;"
+# Programs are searched in PATH, and a service's source in its project.
+_NOT_FROM_THE_PLAYBOOK = ("helm", "kind", "kubectl", "kubectl_link", "vmalert", "source", "services.source")
+# Modules only read these. A decrypted copy ends with the task, so a path that a container keeps is not among them.
+_ONLY_READ = ("_file", "_files", "_cert", "client_key", "secret_files.path", "secrets.file")
+_KEPT = ("tls.", "registries.", "login.")
+_OF_AWS = {
+    "access_key": "AWS_ACCESS_KEY_ID",
+    "secret_key": "AWS_SECRET_ACCESS_KEY",
+    "session_token": "AWS_SESSION_TOKEN",
+    "aws_ca_bundle": "AWS_CA_BUNDLE",
+}
+
+
+@contextmanager
+def applied(spec: Mapping[str, Any], params: dict[str, Any], task: Any, loader: Any) -> Iterator[dict[str, Any]]:
+    """Yield the options for the core. Files that are made for it are private, and go afterwards."""
+    with ExitStack() as stack:
+        files = _Files(task, loader, stack)
+        aliases = {alias for option in spec.values() for alias in option.get("aliases", ())}
+        plain = files.within(spec, {name: value for name, value in params.items() if name not in aliases}, "")
+        if "api_key" in spec:
+            plain = _with_kubeconfig(plain, files)
+        if "secret_key" in spec:
+            stack.enter_context(variables.applied([_aws_variables(plain)]))
+            plain = {name: value for name, value in plain.items() if name not in _OF_AWS} | _aws_defaults(plain)
+        yield plain
+
+
+class _Files:
+    def __init__(self, task: Any, loader: Any, stack: ExitStack) -> None:
+        self._task, self._loader, self._stack = task, loader, stack
+
+    def within(self, spec: Mapping[str, Any], params: Mapping[str, Any], above: str) -> dict[str, Any]:
+        return {name: self._of(spec.get(name, {}), value, above + name) for name, value in params.items()}
+
+    def _of(self, option: Mapping[str, Any], value: Any, name: str) -> Any:
+        is_path = "path" in (option.get("type"), option.get("elements"))
+        if not value or not (is_path or "options" in option):
+            return value
+        if isinstance(value, list):
+            return [self._of(option, element, name) for element in value]
+        if not is_path:
+            return self.within(option["options"], value, f"{name}.")
+        path = value if name in _NOT_FROM_THE_PLAYBOOK else self.located(value)
+        return self.decrypted(path, name) if name.endswith(_ONLY_READ) and not name.startswith(_KEPT) else path
+
+    def located(self, path: str) -> str:
+        """Prefer the working folder, as earlier releases did. A file that is nowhere stays there, too."""
+        if Path(path).is_absolute() or os.path.lexists(path):
+            return path
+        folders = [Path(folder) for folder in (*self._task.get_search_path(), self._loader.get_basedir())]
+        shipped = [Path(ROOT).resolve() / part for part in ("playbooks", "roles")]
+        own = [folder for folder in folders if not any(map(folder.resolve().is_relative_to, shipped))]
+        places = (folder / below / path for folder in own for below in ("", "files"))
+        return next((str(place) for place in places if os.path.lexists(place)), path)
+
+    def decrypted(self, path: str, name: str) -> str:
+        if not _is_encrypted(Path(path)):
+            return path
+        try:
+            copy: str = self._loader.get_real_file(str(Path(path).absolute()))
+        except AnsibleError:
+            advice = "give its password with --vault-password-file or --ask-vault-pass"
+            raise InvalidInput(f"{name}: {path} is encrypted by ansible-vault: {advice}") from None
+        self._stack.callback(self._loader.cleanup_tmp_file, copy)
+        return copy
+
+    def written(self, content: Mapping[str, Any]) -> str:
+        folder = constants.DEFAULT_LOCAL_TMP  # type: ignore[attr-defined]
+        descriptor, path = tempfile.mkstemp(prefix="kubeconfig-", dir=folder)
+        self._stack.callback(os.unlink, path)
+        with os.fdopen(descriptor, "w") as file:
+            json.dump(content, file, default=str)
+        return path
+
+
+def _is_encrypted(path: Path) -> bool:
+    """A pipe must stay unread, and the module reports a file that it can't read."""
+    try:
+        if not path.is_file():
+            return False
+        with path.open("rb") as file:
+            return file.read(len(_VAULT)) == _VAULT
+    except OSError:
+        return False
+
+
+def _with_kubeconfig(params: Mapping[str, Any], files: _Files) -> dict[str, Any]:
+    given = params["kubeconfig"]
+    if given and isinstance(given, str):
+        given = files.decrypted(files.located(os.path.expandvars(os.path.expanduser(given))), "kubeconfig")  # noqa: PTH111 - keeps the text
+    chosen = named.kubeconfig({**params, "kubeconfig": given}, os.environ)
+    path = files.decrypted(str(chosen), "kubeconfig") if isinstance(chosen, Path) else files.written(chosen)
+    return {name: value for name, value in params.items() if name not in named.OPTIONS} | {"kubeconfig": path}
+
+
+def _aws_variables(params: Mapping[str, Any]) -> dict[str, str]:
+    """boto3 and the programs that a module starts both read the variables."""
+    if bool(params["access_key"]) != bool(params["secret_key"]):
+        raise InvalidInput("access_key and secret_key belong together: give both, or neither")
+    if params["access_key"] and params["profile"]:
+        raise InvalidInput("access_key and profile each name an identity: give one of them")
+    return {variable: params[name] for name, variable in _OF_AWS.items() if params[name]}
+
+
+def _aws_defaults(params: Mapping[str, Any]) -> dict[str, str]:
+    if params["region"] is not None:
+        return {}
+    from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import connection
+
+    region = os.environ.get("AWS_REGION") or connection.Aws(connection.Access("", params["profile"])).region
+    if not region:
+        raise InvalidInput("name the region: with the option region, the variable AWS_REGION, or in the profile")
+    return {"region": region}
