@@ -9,6 +9,7 @@
     files: "{{ slipway.run.machine.files }}"
     root: "{{ slipway.run.machine.root }}"
     programs: "{{ slipway.run.machine.programs }}"
+    packages: "{{ slipway.run.machine.packages }}"
     ports: "{{ slipway.run.machine.ports }}"
     own_processes: "slipway-{{ slipway.local_name }}-"
     disk: "{{ slipway.run.machine.disk }}"

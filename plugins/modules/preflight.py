@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Check all requirements of an environment before anything is changed
+short_description: (internal) Check all requirements of an environment before anything is changed
 version_added: 0.1.0
 description:
   - Checks settings, user, programs, ports, disk and memory. Reports all findings at once, each with a suggested fix.
@@ -61,6 +61,10 @@ options:
     default: false
   programs:
     description: Programs that must be on the path, each with the Debian package that provides it.
+    type: dict
+    default: {}
+  packages:
+    description: Python packages and collections that the run needs. The key is the name for C(import), and the value that for the installer.
     type: dict
     default: {}
   ports:
@@ -136,6 +140,10 @@ options:
         required: true
       cluster:
         description: Name of the EKS cluster. If the cluster exists, it must have the tag C(slipway:cluster) with its name.
+        type: str
+        default: ""
+      zone:
+        description: Name of a hosted zone that the account must have.
         type: str
         default: ""
       kubeconfig:

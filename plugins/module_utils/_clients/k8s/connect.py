@@ -6,15 +6,18 @@ from __future__ import annotations
 
 import warnings
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import urlsplit
 
-import urllib3
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.proxies import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubeconfig import Access, read
+
+with suppress(ImportError):  # it comes with the package kubernetes, whose absence `read` reports
+    import urllib3
 
 CONNECT_SECONDS = 5.0
 

@@ -8,9 +8,9 @@ The package is imported only for a read, so other environments neither need it n
 from __future__ import annotations
 
 import warnings
+from contextlib import suppress
 from typing import Any
 
-import urllib3
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing, NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
@@ -19,6 +19,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubeconfig import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import routers_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.responses import error_of
+
+with suppress(ImportError):  # it comes with the package kubernetes, whose absence `read` reports
+    import urllib3
 
 ROUTES = "route.openshift.io/v1"
 NOT_ADMITTED = "NotAdmitted"

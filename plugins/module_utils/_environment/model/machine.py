@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import installed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
@@ -34,6 +35,7 @@ def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, 
     return {
         "root": here,
         "programs": PROGRAMS if here else {},
+        "packages": installed.needed(settings, run),
         "ports": {getattr(settings, name): name for name in _PORTS if name not in settings.unset} if embedded else {},
         "disk": {str(caches): 6, str(data): 4} if embedded else {},
         "memory": 4 if embedded and "kind" not in results else 0,

@@ -142,7 +142,13 @@ class Run:
         """Whether the run builds images, or works on the containers of an embedded cluster. Only that needs root, Linux and the machine's lock."""
         mounts = "backup" in self.roles and bool(settings.slipway_backups) and self.stage != "deploy"
         on_nodes = settings.runs_cluster and ("kind" in self.roles or self.row.on_nodes)
-        return self.builds or on_nodes or (settings.cluster_provider == "kind" and mounts)
+        return self._builds_here(settings) or on_nodes or (settings.cluster_provider == "kind" and mounts)
+
+    def _builds_here(self, settings: Settings) -> bool:
+        """A check builds nothing, but it must ask the containers of an embedded cluster or registry."""
+        if settings.registry_provider == "local" or settings.cluster_provider == "kind":
+            return self.builds
+        return not self.checks and bool(_BUILDING.intersection(self.roles) - {"registry"})
 
     @property
     def uses_cluster(self) -> bool:

@@ -55,7 +55,7 @@ def preflight(params: dict[str, Any], check_mode: bool, progress: Progress, star
 
 def _elsewhere(environment: str, aws: dict[str, Any], progress: Progress) -> list[str]:
     kubeconfig = Path(aws["kubeconfig"]) if aws["kubeconfig"] else None
-    return identity.findings(connect(aws, progress), identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig))
+    return identity.findings(connect(aws, progress), identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig, aws["zone"]))
 
 
 def results(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Kept:
