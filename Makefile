@@ -23,6 +23,9 @@ help: ## list the targets
 
 # --- environments
 
+# Advice then names the verbs of ./slipway.
+local local-down verify rollback rehearse: export _SLIPWAY_VERBS := 1
+
 .PHONY: local
 local: runtime ## build the sample services and serve them over HTTPS, on a cluster on this machine
 	@ansible-playbook site.yml -i local $(ARGS)

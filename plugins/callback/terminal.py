@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 DOCUMENTATION = r"""
 name: terminal
 type: stdout
@@ -101,6 +103,7 @@ class _Watched:
         self.thins = self.mutes = self.advises = False
         self.fits = self.flat = False  # lines are wrapped; they have no heading above them, and so no indent
         self.door = self.stage = ""
+        self.start: Callable[[str], str] | None = None  # in place of the door, for those who type ansible-playbook
         self.last: list[str] = []  # follows the lines of all other callbacks
         self.warnings: list[str] = []
         self._block: list[str] = []  # lines of the core wait a moment, because a table is fitted as a whole
@@ -150,7 +153,7 @@ class _Watched:
         elif not self.mutes or args or options:  # the core's lines have no options
             self.warnings += [msg.removeprefix("[WARNING]:").strip()] if msg.startswith("[WARNING]") else []
             self.foretold = self.foretold or (lines.foretells(msg) and not msg.startswith("[WARNING]"))
-            msg = with_verbs(msg, self.door) if self.advises or msg.startswith("[WARNING]") else msg
+            msg = with_verbs(msg, self.door, self.start) if self.advises or msg.startswith("[WARNING]") else msg
             self._show(msg, args, options)
 
     def _show(self, msg: str, args: Any, options: dict[str, Any]) -> None:
@@ -232,7 +235,9 @@ class CallbackModule(Default):
             self._watched.flat = self._short and self._verb == "last" and self._is_single
             self._watched.thins = self._short and self.get_option("output") == "short"
             # The messages of a clone may be about its source.
-            self._watched.door = started().door() if self._short and "/clone.yml:" not in play.get_path() else ""
+            run, advises = started(), self._short and "/clone.yml:" not in play.get_path()
+            self._watched.door = run.door() if advises else ""
+            self._watched.start = run.ansible if advises and run.script() else None
         if not (self._watched and self._short):
             super().v2_playbook_on_play_start(play)
             return
@@ -384,7 +389,8 @@ class CallbackModule(Default):
 
     def _say(self, said: Iterable[str], colour: str | None = None, stderr: bool = False) -> None:
         assert self._watched
-        shown = [printable(with_verbs(line, self._watched.door).expandtabs()) for line in said]
+        door, start = self._watched.door, self._watched.start
+        shown = [printable(with_verbs(line, door, start).expandtabs()) for line in said]
         self._watched.foretold |= any(map(lines.foretells, shown))
         self._watched.say(shown, color=colour, stderr=stderr)
 

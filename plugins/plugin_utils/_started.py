@@ -4,11 +4,13 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 from ansible import context
-from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.hints import VERBS, Started
 
 
 def started() -> Started:
-    return Started(Path.cwd(), Path(__file__).parents[2], tuple(map(str, context.CLIARGS.get("inventory") or ())))
+    inventories = tuple(map(str, context.CLIARGS.get("inventory") or ()))
+    return Started(Path.cwd(), Path(__file__).parents[2], inventories, by_verb=VERBS in os.environ)

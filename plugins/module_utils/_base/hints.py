@@ -8,14 +8,18 @@ import json
 import os
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, flags, spelled
 
 SCRIPT = "_SLIPWAY_SCRIPT"
 """This environment variable has the path by which a person in another folder called ./slipway."""
+VERBS = "_SLIPWAY_VERBS"
+"""./slipway, make and the pipelines set this environment variable. Without it, a person has typed ansible-playbook."""
 _INSTALLED = ("ansible_collections", "slipway", "platform")
 # A playbook that a message tells to run, unless the next words speak of another environment or of options that can't be read here.
 _NAMED = re.compile(
@@ -36,15 +40,21 @@ def command(door: str, start: str, playbook: str, variables: Mapping[str, object
     return " ".join([start, *map(shlex.quote, [*extra, *flags(texts)])])
 
 
-def with_verbs(message: str, door: str) -> str:
-    """Replace the playbooks that a message tells to run by their verbs. Modules name playbooks, because they also run in other people's plays."""
+def with_verbs(message: str, door: str, start: Callable[[str], str] | None = None) -> str:
+    """Replace the playbooks that a message tells to run by their verbs. Modules name playbooks, because they also run in other people's plays.
+
+    ``start``: without a door, it returns the call of ansible-playbook for a playbook.
+    """
 
     def verb(found: re.Match[str]) -> str:
         variables = {name or "tags": value for name, value in re.findall(r"(?:--tags |-e (\w+)=)(\S+)", found["options"])}
         words = spelled(found["playbook"], variables) if found["playbook"] != "restore" else []  # which may mean a service, or everything
-        return f"{found['lead'] or ''}{door} {shlex.join(words)}" if words else found[0]
+        if not words:
+            return found[0]
+        call = start(found["playbook"]) if start else ""
+        return f"{found['lead'] or ''}{command(door, call, found['playbook'], variables)}"
 
-    return _NAMED.sub(verb, message) if door and ".yml" in message else message
+    return _NAMED.sub(verb, message) if (door or start) and ".yml" in message else message
 
 
 def as_typed(message: str) -> str:
@@ -68,11 +78,15 @@ def _assignment(name: str, text: str) -> str:
 
 @dataclass(frozen=True)
 class Started:
-    """The start of a run. ``folder``: working directory; ``collection``: folder with ``playbooks/``; ``inventories``: paths or lists of hosts."""
+    """The start of a run. ``folder``: working directory; ``collection``: folder with ``playbooks/``; ``inventories``: paths or lists of hosts.
+
+    ``by_verb``: False if the person has typed ansible-playbook, and so gets advice in that form.
+    """
 
     folder: Path
     collection: Path
     inventories: Sequence[str]
+    by_verb: bool = True
 
     def command(self, playbook: str, /, **variables: object) -> str:
         """Return the command that runs a playbook such as ``verify`` with these variables: the verb of ./slipway, where there is one. Append nothing."""
@@ -93,6 +107,10 @@ class Started:
         return shlex.join(parts)
 
     def door(self) -> str:
+        """Return ``script``, unless the person has typed ansible-playbook."""
+        return self.script() if self.by_verb else ""
+
+    def script(self) -> str:
         """Return the start of a daily command, such as ``./slipway local``; "" if the folder has no such script, or the run has no single inventory."""
         if len(self.inventories) != 1 or not (self.folder / "slipway").is_file():
             return ""
@@ -113,9 +131,16 @@ class Started:
     def _playbook(self, name: str) -> str:
         root = self.collection.resolve()
         if root.parts[-3:] == _INSTALLED:
-            return f"slipway.platform.{name}"
+            return f"{name}.yml" if self._has_playbook(name) else f"slipway.platform.{name}"
         short = root / f"{name}.yml"
         return self._near(short if short.exists() else root / f"playbooks/{name}.yml")
+
+    def _has_playbook(self, name: str) -> bool:
+        """Tell whether the project has a file of this name that imports the collection's playbook."""
+        try:
+            return f"slipway.platform.{name}".encode() in read_file(self.folder / f"{name}.yml", KEPT)
+        except (OSError, SlipwayError):
+            return False
 
     def _near(self, path: Path) -> str:
         return str(path.relative_to(self.folder) if path.is_relative_to(self.folder) else path)

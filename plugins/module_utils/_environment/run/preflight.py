@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import importlib.util
 import os
 import shlex
 import shutil
@@ -12,14 +13,17 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.ports import Listener, listener_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import installed
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import kernel
 
 GIB = 1024**3
+_SBIN = "/usr/sbin"
 _TAGS_OF_ANSIBLE = ("all", "tagged", "untagged", "always", "never")
 
 
@@ -49,6 +53,7 @@ class Request:
     elsewhere: Sequence[str] = ()
     warnings: Sequence[str] = ()
     nodes: str = ""
+    packages: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -93,6 +98,7 @@ def check(request: Request, machine: Machine) -> Result:
         *_absent(request),
         *_user(request, machine),
         *_programs(request.programs, machine),
+        *_packages(request.packages),
         *_ports(request, machine),
         *_disk(request.disk, machine),
         *_memory(request.memory, machine),
@@ -118,7 +124,7 @@ def _without_aws(request: Request) -> Iterable[str]:
     if (started.collection / "scripts/rehearse").is_file() and started.collection.resolve() == started.folder.resolve():
         yield f"make rehearse ENV={request.environment}  # or run this environment on this machine, with a simulated AWS"
         yield "make local-prod  # or, after make local, try promotions on the embedded cluster"
-    elif door := started.of("local").door():
+    elif door := started.of("local").script():
         yield f"{door} add-prod  # or, after {door} deploy, try promotions on the embedded cluster; make local-prod and make rehearse need Slipway's checkout"
 
 
@@ -157,12 +163,32 @@ def _user(request: Request, machine: Machine) -> Iterable[str]:
 
 def _programs(programs: Mapping[str, str], machine: Machine) -> Iterable[str]:
     missing = {program: package for program, package in programs.items() if machine.which(program) is None}
+    if hidden := [program for program in missing if machine.which(f"{_SBIN}/{program}")]:
+        yield f"PATH lacks {_SBIN}, which has {', '.join(hidden)}: add it, or become root with sudo -i"
+    missing = {program: package for program, package in missing.items() if program not in hidden}
     if missing:
         # Without --no-remove, apt resolves a conflict by removing packages, such as Docker's.
         install = "install with: apt-get install --no-remove" if machine.which("apt-get") else "their packages in Debian are:"
         yield f"not installed: {', '.join(sorted(missing))}; {install} {' '.join(sorted(set(missing.values())))}"
     if "mmdebstrap" in programs and (trouble := machine.without_debian()):
         yield trouble
+
+
+def _packages(needed: Mapping[str, str]) -> Iterable[str]:
+    missing = {imported: name for imported, name in needed.items() if not _is_installed(imported)}
+    if packages := [name for imported, name in missing.items() if not installed.is_collection(imported)]:
+        install = f"pip install --requirement {shlex.quote(str(Path(ROOT, 'requirements.txt')))}"
+        yield f"these Python packages are missing: {', '.join(packages)}; install with: {install}"
+    if collections := [name for imported, name in missing.items() if installed.is_collection(imported)]:
+        install = f"ansible-galaxy collection install {' '.join(collections)}"
+        yield f"these collections are missing: {', '.join(collections)}; install with: {install}"
+
+
+def _is_installed(imported: str) -> bool:
+    try:
+        return importlib.util.find_spec(imported) is not None
+    except ImportError:  # its parent is missing, too
+        return False
 
 
 def _ports(request: Request, machine: Machine) -> Iterable[str]:

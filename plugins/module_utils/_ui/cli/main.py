@@ -20,6 +20,7 @@ from functools import partial
 from itertools import takewhile
 from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import hints
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, one_of
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import (
@@ -31,7 +32,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
     SlipwayError,
     wrong_at,
 )
-from ansible_collections.slipway.platform.plugins.module_utils._base.hints import SCRIPT
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import MONITORING, SECRET, VERBS
@@ -64,8 +64,9 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
             signal.signal(each, lambda number, _frame: sys.exit(128 + number))
     if own := os.environ.get(OWN_KUBECONFIG):  # playbooks run in the project's folder
         os.environ[OWN_KUBECONFIG] = plays.absolute(own)
+    os.environ[hints.VERBS] = "1"
     if not Path(sys.argv[0]).is_absolute() and Path(sys.argv[0]).resolve().parent == project != Path.cwd():
-        os.environ[SCRIPT] = sys.argv[0]
+        os.environ[hints.SCRIPT] = sys.argv[0]
     try:
         known = inventories(project)
         services = partial(named_services, project, known, ansible=ansible)

@@ -90,3 +90,17 @@ def test_a_hint_can_name_another_environment() -> None:
 )
 def test_a_message_names_the_verb_only_where_it_surely_does_the_same(message: str, shown: str) -> None:
     assert (with_verbs(message, "./slipway prod"), with_verbs(message, "")) == (shown or message, message)
+
+
+def test_advice_has_the_form_that_was_typed(tmp_path):
+    (tmp_path / "inventories/dev").mkdir(parents=True)
+    for name in ("inventories/dev/hosts.yml", "slipway", "promote.yml"):
+        (tmp_path / name).touch()
+    (tmp_path / "site.yml").write_text("- import_playbook: slipway.platform.site\n")
+    place = (tmp_path, tmp_path / "ansible_collections/slipway/platform", ["inventories/dev"])
+    typed = Started(*place, by_verb=False)
+    assert Started(*place).command("site") == "./slipway dev deploy"
+    assert typed.command("site") == "ansible-playbook site.yml -i inventories/dev"
+    assert typed.command("promote") == "ansible-playbook slipway.platform.promote -i inventories/dev"
+    advice = with_verbs("run site.yml --tags postgres", typed.door(), typed.ansible)
+    assert advice == "run ansible-playbook site.yml -i inventories/dev --tags postgres"
