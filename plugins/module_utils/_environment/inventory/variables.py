@@ -71,6 +71,8 @@ _TYPES = {str: "str", int: "int", tuple: "list", dict: "dict"}
 _READ_AND_SET = (
     "observability_storage_class",
     "eks_oidc",
+    "ingress_cidrs",
+    "ingress_tags_allowed",
 )
 """Inputs that a playbook sets, but from the inventory's own value if there is one."""
 
@@ -137,5 +139,8 @@ def _imported(name: str) -> Any:
 
 def _set_in(file: Path) -> Iterator[str]:
     """Yield the variables that the tasks of a file set."""
-    for task in _yaml.read_one(read_text(file, MANIFESTS), str(file), MANIFESTS):
+    tasks = list(_yaml.read_one(read_text(file, MANIFESTS), str(file), MANIFESTS))
+    while tasks:
+        task = tasks.pop(0)
         yield from task.get("vars", {})
+        tasks += [inner for part in ("block", "rescue", "always") for inner in task.get(part, ())]
