@@ -62,7 +62,8 @@ def files(collection: Path, name: str) -> list[File]:
         *_inventories(collection, lambda folder: folder not in GUESTS),
         *(_read(collection / own, own) for own in ("slipway", ".gitattributes", ".gitignore", LAST)),
     ]
-    return _named(found, name)
+    # An interrupted run must not leave a scenario that counts as the user's own.
+    return _named(sorted(found, key=lambda file: (file.path == LAST, file.path.endswith("molecule.yml"))), name)
 
 
 def is_of_aws(file: File) -> bool:

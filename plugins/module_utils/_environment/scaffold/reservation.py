@@ -22,7 +22,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.scaf
 BLOCKS = range(20000, 30000, 10)
 """The first port of each block. They end below the NodePorts, and below the ports that the kernel gives to clients."""
 _PORTS = {"ingress_http_port": 0, "registry_port": 1, "registry_pull_port": 2, "ingress_https_port": 3, "kind_api_port": 4}
-_INVENTORY = "inventories/local/group_vars/all.yml"
+INVENTORY = "inventories/local/group_vars/all.yml"
+_SCENARIO = "molecule/default/settings.yml"
+_PORT = re.compile(rf"^({'|'.join(_PORTS)}): (\d+)", re.MULTILINE)
 
 
 def choose(folder: Path, reserve: bool) -> int:
@@ -43,11 +45,22 @@ def filled(files: Sequence[File], name: str, block: int) -> list[File]:
     line = re.compile(rf"^({'|'.join(values)}): .*", re.MULTILINE)
 
     def text(file: File) -> str:
-        if file.path == _INVENTORY:
+        if file.path == INVENTORY:
             return line.sub(lambda found: f"{found[1]}: {values[found[1]]}", file.text)
         return file.text.replace(".localhost:8443", f".localhost:{values['ingress_https_port']}")
 
-    return [replace(file, text=text(file)) for file in files]
+    written = [replace(file, text=text(file)) for file in files]
+    inventory = next((file.text for file in written if file.path == INVENTORY), "")
+    return [beside_local(file, inventory) for file in written]
+
+
+def beside_local(file: File, inventory: str) -> File:
+    """Give the settings of molecule's scenario the upper half of local's block. ``inventory``: local's settings."""
+    if file.path != _SCENARIO:
+        return file
+    ports = {name: int(port) + len(_PORTS) for name, port in _PORT.findall(inventory)}
+    text = _PORT.sub(lambda line: f"{line[1]}: {ports.get(line[1], line[2])}", file.text)
+    return replace(file, text=text)
 
 
 def _candidates(folder: Path) -> Iterator[int]:

@@ -18,7 +18,7 @@ from pathlib import Path
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, pins, trust
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, pins, reservation, trust
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION, GUESTS, LAST, ON_AWS, File
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
 
@@ -34,6 +34,7 @@ _USED = {
     _IAM: "scripts/deliver",
     _VAULT: "scripts/deliver",
 }
+_PLAYBOOKS, _SCENARIO = ("site.yml", "promote.yml", "certificates.yml"), "molecule/default/"
 _MAIN = jobs.Origin().branch
 _OBSOLETE = (f"{_IAM}nonprod/trust-github.json", f"{_IAM}nonprod/trust-gitlab.json")
 _STEPS = {
@@ -89,6 +90,7 @@ def plan(folder: Path, template: Sequence[File], origin: jobs.Origin, pin: str, 
         if _is_used(folder, each.path) and each.path not in current
         if each.path not in known or os.path.lexists(folder / each.path)
     ]
+    wanted += _missing_starters(folder, template)
     wanted += [*_pinned(folder, template, pin), *([new_lock] if _is_used(folder, "scripts/") else [])]
     written = [each for each in wanted if each.text != _text(folder / each.path)]
     removed = [path for path in _OBSOLETE if (folder / path).exists()]
@@ -130,6 +132,17 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     if planned.before:
         yield f"read what else you must do: {DOCUMENTATION}/start/upgrade.md"
         yield "run ./slipway ENVIRONMENT deploy --check"
+
+
+def _missing_starters(folder: Path, template: Sequence[File]) -> Iterator[File]:
+    """Yield the playbooks and the scenario that the project lacks. Once there, they belong to the user."""
+    inventory = _text(folder / reservation.INVENTORY)
+    has_own_scenario = os.path.lexists(folder / _SCENARIO / "molecule.yml")
+    for file in template:
+        is_of_scenario = file.path.startswith(_SCENARIO) or file.path == "requirements-test.txt"
+        is_wanted = bool(inventory) and not has_own_scenario if is_of_scenario else file.path in _PLAYBOOKS
+        if is_wanted and not os.path.lexists(folder / file.path):
+            yield reservation.beside_local(file, inventory)
 
 
 def _paths(lines: Iterable[str]) -> set[str]:

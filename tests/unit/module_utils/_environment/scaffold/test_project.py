@@ -67,7 +67,7 @@ def test_a_small_project_grows_into_a_whole_one(tmp_path: Path) -> None:
     assert write(tmp_path, "small", "shop", check_mode=True, **more) == write(tmp_path, "small", "shop", **more)
     small, whole = content(tmp_path / "small"), content(tmp_path / "whole")
     differing = {path for path in {*small, *whole} if small.get(path) != whole.get(path)}
-    assert differing == {"README.md", "inventories/local/group_vars/all.yml"}
+    assert differing == {"README.md", "inventories/local/group_vars/all.yml", "molecule/default/settings.yml"}
     (tmp_path / "small/.gitlab-ci.yml").unlink()
     assert not write(tmp_path, "small", "shop", **more).changed
 

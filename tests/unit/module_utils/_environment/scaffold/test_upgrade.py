@@ -231,3 +231,28 @@ def test_no_comment_is_lost_that_git_lacks(shop, path, line):
 def test_a_checkout_of_slipway_is_not_upgraded():
     with pytest.raises(InvalidInput, match="git pull"):
         run(CHECKOUT, check=True, upgrade=True)
+
+
+def ports(path):
+    return {value for name, value in load_yaml(path).items() if name.endswith("_port")}
+
+
+def test_the_playbooks_and_the_scenario_come_where_none_exists(shop):
+    new = content(shop)
+    shutil.rmtree(shop / "molecule")
+    (shop / "promote.yml").unlink()
+    (shop / "site.yml").write_text("mine\n")
+    assert "promote.yml" in run(shop, upgrade=True, commit=PIN).files
+    assert content(shop) == new | {"site.yml": "mine\n"}
+    local = ports(shop / "inventories/local/group_vars/all.yml")
+    assert local | ports(shop / "molecule/default/settings.yml") == set(range(min(local), min(local) + 10))
+
+
+def test_an_own_scenario_gets_no_file(shop):
+    (shop / "molecule/default/prepare.yml").unlink()
+    assert not run(shop, upgrade=True, commit=PIN).changed
+
+
+def test_a_project_pins_the_tested_molecule(shop):
+    pin = (shop / "requirements-test.txt").read_text().splitlines()[-1]
+    assert f"\n{pin} " in (CHECKOUT / "requirements-dev.lock").read_text(), "correct examples/project"

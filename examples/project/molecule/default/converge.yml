@@ -1,0 +1,3 @@
+---
+- name: Build, provision and deploy the environment
+  ansible.builtin.import_playbook: slipway.platform.site
