@@ -22,7 +22,7 @@
       tags: [registry, postgres, ingress]
 
   tasks:
-    - name: Ensure the registry and the images
+    - name: Include the roles that the tags select
       ansible.builtin.include_tasks: "{{ __slipway_stage_step }}"
       loop: "{{ __steps | slipway.platform.steps }}"
       loop_control: {loop_var: __slipway_stage_step}
@@ -35,6 +35,15 @@
           - tasks/bypassed.yml: "{{ checkout | default(false) | bool and __slipway_deploys | default(false) }}"
           - tasks/tagged.yml: "{{ tag is defined and not ansible_check_mode }}"
       tags: always
+
+    # For --list-tasks: see tasks/listed.yml.
+    - name: Run the role registry
+      ansible.builtin.meta: noop
+      tags: registry
+
+    - name: Run the role image
+      ansible.builtin.meta: noop
+      tags: image
 
   post_tasks:
     - name: End the stage

@@ -18,7 +18,7 @@
   tasks:
     - name: Release the services, and save what that changes
       block:
-        - name: Release the services
+        - name: Include the role that the tags select
           ansible.builtin.include_tasks: "{{ __slipway_stage_step }}"
           loop: "{{ __steps | slipway.platform.steps }}"
           loop_control: {loop_var: __slipway_stage_step}
@@ -34,7 +34,7 @@
             release_registry: "{{ slipway.registry_access }}"
           tags: always
 
-        - name: Follow the release with observability and backups
+        - name: Include the later roles that the tags select
           ansible.builtin.include_tasks: "tasks/{{ __slipway_stage_step }}"
           loop: "{{ __steps | slipway.platform.steps }}"
           loop_control: {loop_var: __slipway_stage_step}
@@ -57,6 +57,15 @@
         - name: End the stage
           ansible.builtin.import_tasks: tasks/end.yml
           tags: always
+
+    # For --list-tasks: see tasks/listed.yml.
+    - name: Run the role release
+      ansible.builtin.meta: noop
+      tags: release
+
+    - name: Run the role backup
+      ansible.builtin.meta: noop
+      tags: backup
 
   post_tasks:
     - name: Show how to reach the services

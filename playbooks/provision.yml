@@ -19,10 +19,8 @@
     - name: Ensure the cluster and its services
       ansible.builtin.import_tasks: tasks/provision.yml
 
-    # Ansible lists no tags of included files. On the task that includes them, --skip-tags would skip all roles.
-    - name: Name the roles for --list-tags
-      ansible.builtin.meta: noop
-      tags: [image, kind, eks, ingress, postgres, redis, mysql, amqp, s3, secrets, charts, observability, backup]
+    - name: Name the roles
+      ansible.builtin.import_tasks: tasks/listed.yml
 
   post_tasks:
     - name: End the stage

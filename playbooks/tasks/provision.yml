@@ -1,6 +1,6 @@
 ---
 # The roles of provision.yml. promote.yml runs them too, after its gates. Each file has the tags of its role.
-- name: Ensure the cluster and its services
+- name: Include the roles that the tags select
   ansible.builtin.include_tasks: "{{ __slipway_role }}"
   loop: "{{ __steps | slipway.platform.steps }}"
   loop_control: {loop_var: __slipway_role}
