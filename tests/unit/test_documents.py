@@ -18,6 +18,7 @@ from botocore import xform_name
 from jinja2 import Environment, TemplateSyntaxError, nodes
 from support import index
 from support.documents import calls, commands
+from support.installed import User, built_file
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT, is_step, load_yaml, module_names, project_files, relative
 
@@ -39,20 +40,28 @@ def test_make_has_each_target_and_its_files_exist() -> None:
     assert all((CHECKOUT / value).exists() for name, _, value in given if name in ("ENV", "PLAYBOOK"))
 
 
-def test_ansible_finds_each_playbook_and_inventory() -> None:
+def test_ansible_finds_each_playbook_and_inventory_in_a_new_project(tmp_path) -> None:
     playbooks: dict[str, set[str]] = defaultdict(set)
     for playbook, *options in calls("ansible-playbook"):
         playbooks[options[options.index("-i") + 1] if "-i" in options else "local"].add(playbook)
     assert {"local", "prod"} <= set(playbooks)
+    user = User(tmp_path)
+    user.types("ansible-galaxy", "collection", "install", "--offline", built_file(tmp_path))
+    user.types("ansible-playbook", "slipway.platform.new", "-i", "localhost,", "-e", "path=shop")
     for inventory, names in playbooks.items():
-        done = ansible_playbook("--syntax-check", "-i", inventory, *sorted(names))
-        assert done.returncode == 0, done.stdout
+        assert "playbook: " in user.types("ansible-playbook", "--syntax-check", "-i", inventory, *sorted(names), folder="shop")
 
 
-def test_list_tags_shows_each_role() -> None:
-    shown = ansible_playbook("site.yml", "-i", "local", "--list-tags").stdout
-    tags = {tag for line in re.findall(r"TASK TAGS: \[(.*)\]", shown) for tag in line.split(", ")}
-    assert tags - {"always"} == {path.parent.name for path in CHECKOUT.glob("roles/*/tasks")}
+def test_runbooks_name_no_file_that_only_a_checkout_has() -> None:
+    assert [page.name for page in CHECKOUT.glob("docs/runbooks/*.md") if "playbooks/" in page.read_text()] == []
+
+
+def test_the_list_of_tasks_shows_each_role_under_its_own_tag() -> None:
+    shown = ansible_playbook("site.yml", "-i", "local", "--list-tasks").stdout
+    roles = {path.parent.name for path in CHECKOUT.glob("roles/*/tasks")}
+    assert set(re.findall(r"Run the role (\w+)\s+TAGS: \[\1\]", shown)) == roles
+    tags = {tag for line in re.findall(r"TAGS: \[(.+)\]", shown) for tag in line.split(", ")}
+    assert tags - {"always"} == roles
 
 
 def strings(value: Any) -> Iterator[str]:

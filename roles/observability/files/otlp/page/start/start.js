@@ -66,7 +66,7 @@ function facts({ services, alerts, blind, asleep, muted, now }) {
     ["Services", chosen ? link("/", "see all") : states.join(", ")],
     ["Alerts", blind.metrics || blind.alerts ? "unknown" : firing ? link("#alerts", `${firing} firing`) : muted ? "muted" : "none firing"],
     ["Error budget", !chosen && spent && `used up by ${count(spent, "service")}`],
-    ["To wake it", asleep && element("code", {}, "ansible-playbook playbooks/wake.yml -i <environment>")],
+    ["To wake it", asleep && element("code", {}, "./slipway <environment> wake")],
     ["As of", now && moment(now, "medium")],
   ]
   return [
