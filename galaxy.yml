@@ -20,6 +20,7 @@ build_ignore:
   - .ansible-lint
   - .ci
   - .config
+  - .github
   - .importlinter
   - .slipway
   - .slipway-backups

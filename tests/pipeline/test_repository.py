@@ -1,0 +1,32 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The workflow of this repository, as GitHub reads it."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+
+from support.pipeline import actionlint
+from support.tree import CHECKOUT, load_yaml
+
+WORKFLOW = CHECKOUT / ".github/workflows/test.yml"
+STEPS = [step for job in load_yaml(WORKFLOW)["jobs"].values() for step in job["steps"]]
+
+
+def test_github_reads_the_workflow() -> None:
+    done = subprocess.run([actionlint(), WORKFLOW], cwd=CHECKOUT, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stdout) == (0, "")
+
+
+def test_it_runs_the_three_checks_by_targets_that_exist() -> None:
+    commands = "\n".join(step.get("run", "") for step in STEPS)
+    assert [check for check in ("make lint", "make unit", "molecule test") if check not in commands] == []
+    targets = re.findall(r"^([a-z-]+):", (CHECKOUT / "Makefile").read_text(), re.MULTILINE)
+    assert set(re.findall(r"\bmake (\S+)", commands)) <= set(targets)
+
+
+def test_its_actions_have_the_pins_of_a_new_project() -> None:
+    pipeline = (CHECKOUT / "examples/project/.github/workflows/deliver.yml").read_text()
+    pinned = set(re.findall(r"uses: (\S+@[0-9a-f]{40})", pipeline))
+    assert {step["uses"] for step in STEPS if "uses" in step} <= pinned
