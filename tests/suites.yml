@@ -281,9 +281,9 @@ suites:
   readme:
     command: pytest -q --numprocesses=0 --exitfirst tests/readme
     cleanup: pytest -q --numprocesses=0 tests/readme -k removal
-    runs: [inventories/local*, site.yml, slipway] # README's commands
-    reads: [README.md]
-    cost: 950
+    runs: [examples/modules.yml, inventories/local*, site.yml, slipway] # README's commands
+    reads: [README.md, docs/deliver/image-promote.md]
+    cost: 1050
   rehearsal-prod:
     # These tests are consecutive steps in the same environment, so they stop at the first failure.
     command: pytest -q --numprocesses=0 --exitfirst tests/rehearsal -k "not test_a_new_prod"

@@ -28,8 +28,8 @@ COPY = PLACE / "platform"
 SECTIONS = sections("README.md")
 ENVIRON = with_own_home(PLACE / "home")
 SHELL = Shell(PLACE / "shell", ("SLIPWAY_SCAN_DATABASE",), ENVIRON)
-# The copy stands in for the first two, and CI runs the third.
-ELSEWHERE = ("apt-get ", "git clone ", "make test ")
+# The copy stands in for the first two, and CI runs the others.
+ELSEWHERE = ("apt-get ", "git clone ", "make test ", "molecule test ")
 
 
 def follow(title: str) -> None:
@@ -74,12 +74,21 @@ def test_quick_start() -> None:
     follow("Quick start")
 
 
+def test_ansible() -> None:
+    """Use the inventory local, as the text offers. The rehearsals run that of prod."""
+    for line, output in transcript(SECTIONS["Run it with Ansible"]):
+        if not line.startswith(ELSEWHERE):
+            types(f". .venv/bin/activate && {line.replace('-i prod', '-i local')}", output)
+
+
 def test_promotion() -> None:
     follow("Promote to production")
 
 
 def test_no_other_section_has_commands() -> None:
-    assert [title for title, text in SECTIONS.items() if transcript(text)] == ["Quick start", "Promote to production"]
+    of_modules = "Use the modules in your own playbooks"  # test_modules.py types it
+    typed = ["Quick start", "Run it with Ansible", of_modules, "Promote to production"]
+    assert [title for title, text in SECTIONS.items() if transcript(text)] == typed
 
 
 def test_removal() -> None:

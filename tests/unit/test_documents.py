@@ -14,6 +14,7 @@ from typing import Any
 
 import botocore.session
 import pytest
+import yaml
 from botocore import xform_name
 from jinja2 import Environment, TemplateSyntaxError, nodes
 from support import index
@@ -127,6 +128,14 @@ def test_the_index_lists_each_guide_in_the_section_of_its_folder() -> None:
         files = [path for path in CHECKOUT.glob(f"docs/{folder}/*.md") if not path.read_text().startswith("<!--")]
         assert files
         assert {f"{folder}/{path.name}" for path in files} <= set(index.sections()[folder.capitalize()].values())
+
+
+def test_the_readme_shows_each_role_and_the_tasks_of_its_example() -> None:
+    text = (CHECKOUT / "README.md").read_text()
+    listed = re.findall(r"\(roles/(\w+)/README\.md\)", text)
+    assert sorted(listed) == sorted(path.parent.name for path in CHECKOUT.glob("roles/*/tasks"))
+    [tasks] = re.findall(r"```yaml\n(.*?)```", text, re.DOTALL)
+    assert yaml.safe_load(tasks) == load_yaml(CHECKOUT / "examples/modules.yml")[0]["tasks"]
 
 
 def anchors(page: Path) -> set[str]:
