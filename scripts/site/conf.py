@@ -4,13 +4,7 @@
 
 from __future__ import annotations
 
-import json
-import re
 from pathlib import Path
-
-from docutils import nodes
-from sphinx.application import Sphinx
-from sphinx.search.en import SearchEnglish
 
 project = "Slipway"
 html_title = project
@@ -41,27 +35,3 @@ suppress_warnings = [
 # Copy commands without their prompt.
 copybutton_prompt_text = r"[$#] "
 copybutton_prompt_is_regexp = True
-
-GUIDE = re.compile(r"(start|services|deliver|environments|operate)/.+|reference/(tested|playbooks)")
-
-
-def index_sections(app: Sphinx, error: Exception | None) -> None:
-    """Add the words of each section of the guides to the search index, which knows only whole pages. scorer.js reads them."""
-    if error or app.builder.name != "html":
-        return
-    english = SearchEnglish({})
-    guides: dict[str, dict[str, str]] = {name: {} for name in sorted(app.env.found_docs) if GUIDE.fullmatch(name)}
-    for name, sections in guides.items():
-        for section in app.env.get_doctree(name).findall(nodes.section):
-            text = " ".join(part.astext() for part in section.children[1:] if not isinstance(part, nodes.section))
-            words = [english.stem(word) for word in english.split(text.lower()) if english.word_filter(word)]
-            sections[section["ids"][0] if sections else ""] = " ".join(words)
-    with (app.outdir / "searchindex.js").open("r+", encoding="utf-8") as file:
-        # They come first, because Sphinx's part starts a search that waits.
-        index = file.read()
-        file.seek(0)
-        file.write(f"Search.guides = {json.dumps(guides)};\n{index}")
-
-
-def setup(app: Sphinx) -> None:
-    app.connect("build-finished", index_sections)

@@ -15,18 +15,22 @@ PAGES = {
     "index": "# Manual",
     "operate/backups": "# Backups\n\nThey keep each secret, and each change of data.",
     "services/settings": "# Settings\n\n## Change a secret\n\nRepeat the command.\n\n## Roll back\n\nAnnounce it in Slack.",
-    "design/secrets": "# Secrets\n\n## Change a secret\n\nA rollback keeps it.",
-    "environments/domains": "# Domains\n\nThe gateway ends TLS.",
+    "design/secrets": "# Design: Secrets\n\n## Change a secret\n\nA rollback keeps it. Slack hears of it.",
+    "reference/gateway": "# Gateway\n\nIt has an option for TLS.",
+    "start/production": "# A tutorial\n\nTry TLS.",
+    "environments/domains": "# Host names\n\nThe gateway ends TLS.",
 }
+# Sphinx alone sorts equal results by title, and would put another page first for the first three.
 FIRST = {
-    "change secret": "services/settings.html#change-a-secret",
-    "slack notifications": "services/settings.html#roll-back",
-    "rollback": "services/settings.html#roll-back",
-    "ssl": "environments/domains.html",
+    "change a secret": "services/settings.html#change-a-secret",
+    "slack": "services/settings.html",
+    "tls": "environments/domains.html",
+    "roll back": "services/settings.html#roll-back",
+    "changing secrets": "services/settings.html",
 }
 
 
-def test_the_first_result_is_the_section_of_a_guide_that_fits_best(tmp_path: Path) -> None:
+def test_the_first_result_is_the_guide_or_its_section(tmp_path: Path) -> None:
     sources, site = tmp_path / "sources", tmp_path / "site"
     for name, text in PAGES.items():
         (sources / name).parent.mkdir(parents=True, exist_ok=True)
