@@ -20,6 +20,7 @@ STARTERS = {
     "support.go.program",
     "support.postgres.unpacked",
     "support.aws.running",
+    "support.sshd.running",
     "support.vault.running",
     "support.world.running",
     "ansible_collections.slipway.platform.plugins.module_utils._images.go.go.find",
