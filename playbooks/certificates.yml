@@ -3,6 +3,20 @@
 # Lists all certificates of the environment, the most urgent first. renew=true renews its own certificates that are due, renew=all renews all of its own;
 # both then check that the new ones are served. With strict=true, warnings and certificates that could not be checked are failures, too.
 # Exit status: 0 if no certificate is worse than a warning, 3 if one could not be checked, 2 if one is critical or expired, or if a task failed.
+- name: Read the certificates of servers
+  hosts: all
+  gather_facts: false
+  tasks:
+    - name: Check the files of each server
+      slipway.platform.certificate_expiry_info:
+        files: "{{ certificates_host_files }}"
+        remote_src: true
+        exclude: "{{ certificates_exclude | default(omit) }}"
+        thresholds: "{{ certificates_thresholds | default(omit) }}"
+      when: certificates_host_files | default([]) | length > 0
+      register: __certificates_on_host
+      ignore_errors: true # the host is unknown in the table
+
 - name: Check certificates and renew them
   hosts: all
   gather_facts: false
@@ -17,6 +31,8 @@
     slipway.platform.certificate_expiry_info:
       endpoints: "{{ slipway.certificate_sources.endpoints }}"
       files: "{{ slipway.certificate_sources.files }}"
+      remote_src: false
+      registered: {variable: __certificates_on_host, hosts: "{{ __certificates_hosts }}"}
       kubernetes: "{{ slipway.certificate_sources.kubernetes }}"
       cluster: "{{ slipway.certificate_sources.cluster }}"
       aws: "{{ slipway.certificate_sources.aws }}"

@@ -165,7 +165,9 @@ def module_documents(name: str) -> tuple[dict[str, Any], str, dict[str, Any]]:
 def module_page(name: str, document: dict[str, Any], examples: str, returned: dict[str, Any]) -> str:
     lines = [f"# Module {name}", "", sentence(document["short_description"]), "", *paragraphs(document["description"])]
     lines += ["", STEP] if is_step(name) else []
+    lines += ["", "## Requirements", "", *paragraphs(document["requirements"])] if "requirements" in document else []
     lines += ["", "## Options", "", *options_table(document.get("options", {}))]
+    lines += ["", "## Notes", "", *paragraphs(document["notes"])] if "notes" in document and not is_step(name) else []
     lines += ["", "## Attributes", "", "| Attribute | Support | |", "| --- | --- | --- |"]
     lines += attribute_rows({key: value for key, value in document["attributes"].items() if value != SHARED.get(key)})
     lines += ["", "For `environment`, `become`, `delegate_to` and `async`, see [the attributes of all modules](../README.md#attributes-of-all-modules)."]

@@ -222,7 +222,9 @@ class CallbackModule(Default):
         self._stage = self._error = ""
 
     def v2_playbook_on_start(self, playbook: Playbook) -> None:
-        self._playbook, self._is_single = Path(playbook._file_name).stem, len(playbook.get_plays()) == 1
+        self._playbook = Path(playbook._file_name).stem
+        # The first play of certificates.yml only reads for the second.
+        self._is_single = len(playbook.get_plays()) == 1 or self._playbook == "certificates"
         if not (self._display.verbosity or context.CLIARGS.get("step") or self.get_option("output") == "ansible"):
             self._watched = self._watched or _Watched(self._display)
         super().v2_playbook_on_start(playbook)

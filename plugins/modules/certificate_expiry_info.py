@@ -10,12 +10,18 @@ short_description: Check certificates of any kind and report which ones need act
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
-  - Checks certificates in TLS endpoints, files, Kubernetes, clusters, AWS and this collection's own state, thousands in a single task. Each certificate gets
-    the verdict V(ok), V(warning), V(unknown), V(critical) or V(expired), with reasons. C(docs/operate/certificates.md) is the guide.
-  - The task does not fail because of a bad certificate; your playbook decides based on RV(verdict). It fails only for invalid options.
+  - Gives each certificate of servers, files, clusters and AWS the verdict V(ok), V(warning), V(unknown), V(critical) or
+    V(expired). The task fails only for invalid options; your playbook decides by RV(verdict).
+requirements:
+  - On the controller, cryptography >= 46.
+  - For O(kubernetes) and O(cluster), C(pip install kubernetes); for O(aws), C(pip install boto3); for O(revocation) and
+    O(renewal_information), C(pip install urllib3).
+  - With O(remote_src=true), only the Python that Ansible needs on the host. Windows is not supported.
+notes:
+  - C(docs/operate/certificates.md) is the guide.
   - A certificate that cannot be reached or read is V(unknown), never V(ok). The module still reports all others.
-  - The module reads the certificates of an endpoint even if the handshake or verification fails, and then verifies them offline.
-  - The module runs on the controller; O(files) are files on the controller.
+  - The module reads the certificates of an endpoint even if the handshake or verification fails, and then verifies them
+    offline.
   - An entry that is listed twice is checked once. A file's own path wins over a pattern, and a longer pattern over a shorter one. Thresholds and passwords
     can be in different entries. Entries for one endpoint are combined unless they contradict each other.
   - Each problem has a code. The following lists give the least urgent verdict that each code can have.
@@ -57,6 +63,8 @@ description:
   - Two cases are at most a V(warning). The first is an expired issuer in a server's file, if there is a path without it. The second is a CA in a list that
     expires while another one is still valid, as in lists of public roots; a certificate that it signed is still V(expired).
   - Each output file is replaced atomically, with mode 0644, and its folder must exist. Its modification time shows the last run.
+  - Output files are on the controller. If several hosts of a run write the same one, it gets the rows of all, with a
+    warning. O(registered) writes it once.
 options:
   endpoints:
     description:
@@ -84,12 +92,52 @@ options:
         ends at its next update, after which servers that use it refuse all clients.
       - Text may be UTF-8 or UTF-16. PEM is also found in JSON, YAML and C(.env) files with escaped line ends. PKCS#7 may be labelled C(PKCS7), C(CMS) or
         C(CERTIFICATE). A DER file may hold several certificates. A kubeconfig needs no C(kind), and its relative paths start at its folder.
+      - Files are on the controller, unless O(remote_src=true). Paths may have C(~) and C($VARIABLE). On the controller,
+        a relative path starts at the current folder, else at the role or playbook, or their C(files).
+      - Files that ansible-vault has encrypted are opened with the run's vault passwords, and are V(unknown) without.
       - PKCS#12 may be encrypted with AES, triple DES, RC2 or RC4. Unencrypted certificates need no password.
       - Files that a kubelet has stopped using are skipped, unless you name them without a pattern. These are replaced certificates with a date in their
         names, and C(kubelet.crt) or C(kubelet-server-current.pem), whichever its configuration rules out.
     type: list
     elements: raw
     default: []
+  remote_src:
+    description:
+      - V(true) reads O(files) on the task's host, through its connection and with C(become). So it does with their
+        C(key_file) and C(password_file). All other sources and the output files stay with the controller.
+      - V(false) reads O(files) on the controller, as C(delegate_to=localhost) does. If a task for another host says
+        neither, it reads the controller's files, and their verdict is V(unknown) at best.
+      - Rows have names like C(web1:/etc/ssl/site.pem), and the label C(inventory_hostname). A host that can't be
+        reached is V(unknown), and the task does not fail.
+      - Private keys in PEM, DER and kubeconfigs stay on the host. Only RSA and ECDSA keys without a password are
+        compared with their certificates. PKCS#12, JKS, JCEKS and files of ansible-vault go to the controller's memory
+        as they are, with their C(password_file).
+    type: bool
+    version_added: 0.1.0
+  content:
+    description:
+      - Certificates from variables, as a text or a list of texts and mappings. A text is PEM, a kubeconfig, or base64
+        of DER or PKCS#12.
+      - "Keys of the mapping: C(text), required; C(name), for the row; C(password_file) on the controller,
+        C(password_variable) and C(thresholds), as in O(files)."
+    type: raw
+    version_added: 0.1.0
+  registered:
+    description:
+      - Results that hosts have registered from this module. Their rows join this task's table, verdict and output
+        files, with the verdicts that they have.
+      - A host whose task failed or did not run is V(unknown). A host that skipped it is listed in RV(excluded).
+    type: dict
+    version_added: 0.1.0
+    suboptions:
+      variable:
+        description: Name of the variable, as written after C(register).
+        type: str
+        required: true
+      hosts:
+        description: Hosts that should have the variable. The default is all hosts of the play, also failed ones.
+        type: list
+        elements: str
   kubernetes:
     description:
       - Certificates in the Kubernetes API.
@@ -257,6 +305,7 @@ options:
         This gives sensible results for certificates valid for six days and for ten years.
       - "Omitted values default to C({warning: {fraction: 0.333, days: 30}, critical: {fraction: 0.167, days: 14}}). The exact fractions are a third and a
         sixth."
+      - The task warns if a default fraction overrides days that you wrote. To count days only, add C(fraction=1).
       - A threshold is reached in exactly the second C(renew_at). A certificate is valid up to and including the second of its C(not_after). Times are in UTC.
         If only the end is known, as in IAM and RDS, the thresholds in days apply.
     type: dict
@@ -342,6 +391,19 @@ options:
     default: false
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
+  action:
+    support: full
+    description: Judges on the controller. With O(remote_src=true), it reads O(files) on the task's host first.
+  become:
+    support: partial
+    description: Holds for O(files) with O(remote_src=true). Everything else runs as the user who started Ansible.
+  delegation:
+    support: partial
+    description: With O(remote_src=true), C(delegate_to) names the host of O(files). Otherwise it may name only the
+      controller.
+  environment:
+    support: partial
+    description: Holds on the controller, as for all modules. It is not passed to the host, where others could read it.
   check_mode:
     support: full
     description: Checks everything as usual, but writes no files.
@@ -351,7 +413,36 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Check all certificates and print the urgent ones
+- name: Check a server and a folder, and print a table
+  slipway.platform.certificate_expiry_info:
+    endpoints: [example.com]
+    files: [/etc/ssl/certs/ISRG*.pem]
+    show: true
+  delegate_to: localhost
+
+- name: Check the files of each host
+  slipway.platform.certificate_expiry_info:
+    files: [/etc/letsencrypt/live/*/*.pem]
+    remote_src: true
+    thresholds: {warning: {days: 21, fraction: 1}}
+  become: true
+  register: on_host
+
+- name: Write one table and one metrics file for all hosts
+  slipway.platform.certificate_expiry_info:
+    registered: {variable: on_host}
+    textfile: /var/lib/node_exporter/hosts-certificates.prom
+    show: true
+  delegate_to: localhost
+  run_once: true
+
+- name: Check a certificate from a variable
+  slipway.platform.certificate_expiry_info:
+    content:
+      - {name: shop, text: "{{ shop_certificate }}"}
+  delegate_to: localhost
+
+- name: Check servers, key stores, a cluster and AWS
   slipway.platform.certificate_expiry_info:
     endpoints:
       - example.com
@@ -362,12 +453,13 @@ EXAMPLES = r"""
       - /etc/ssl/private/*.pem
       - {path: /srv/app/keystore.p12, password_file: /run/secrets/keystore}
     kubernetes:
-      - {kubeconfig: "{{ lookup('ansible.builtin.env', 'KUBECONFIG') }}"}
+      - {kubeconfig: ~/.kube/config}
     aws:
       - {region: eu-central-1}
     ca_file: /etc/ssl/company-root.pem
     textfile: /var/lib/node_exporter/certificates.prom
     show: true
+  delegate_to: localhost
   register: looked
 
 - name: Fail if a certificate is urgent or unknown
@@ -395,7 +487,8 @@ certificates:
   elements: dict
   contains:
     source:
-      description: V(endpoint), V(file), V(kubernetes), V(cluster), V(aws) or V(own).
+      description: V(endpoint), V(file), V(content), V(kubernetes), V(cluster), V(aws) or V(own); V(host) for a host of
+        O(registered) without a result.
       type: str
     name:
       description: Readable name of the source.
@@ -445,7 +538,7 @@ certificates:
       reasons: ["«CN=example.com» expires in 21 d 3 h, at 2026-12-22T13:00:00Z; renewal is due at 30 d or less"]
       not_after: "2026-12-22T13:00:00Z"
 excluded:
-  description: Names of the rows that O(exclude) left out.
+  description: Names of the rows that O(exclude) left out, and of the hosts of O(registered) that skipped their task.
   returned: success
   type: list
   elements: str
@@ -493,3 +586,17 @@ findings:
     reason: {description: Reason for the verdict., type: str}
     time: {description: 'Time of the check, RFC 3339 in UTC.', type: str}
 """
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import reading
+
+
+def main() -> None:
+    """Read the files of a host. The action plugin takes the documented options, and calls this with its own."""
+    arguments = {"files": {"type": "list", "elements": "raw", "default": []}, "mask": {"type": "str", "no_log": True}}
+    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+    module.exit_json(changed=False, answer=reading.packed(module.params["files"], module.params["mask"]))
+
+
+if __name__ == "__main__":
+    main()

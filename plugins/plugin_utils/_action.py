@@ -146,12 +146,15 @@ class CoreAction(ActionBase):
         end_with_the_run()
         variables = task_vars or {}
         try:
-            warnings = _keywords.check(self._task, self._connection, variables.get("inventory_hostname", ""))
+            warnings = self._check_keywords(variables)
             with _variables.applied(_keywords.environment(self._task, self._templar)):
                 result = self._carry_out(tmp, variables)
         except SlipwayError as error:
             return {"failed": True} | failure(error)
         return result | {"warnings": [*map(printable, warnings), *result.get("warnings", ())]} if warnings else result
+
+    def _check_keywords(self, variables: dict[str, Any]) -> list[str]:
+        return _keywords.check(self._task, self._connection, variables.get("inventory_hostname", ""))
 
     def _carry_out(self, tmp: str | None, variables: dict[str, Any]) -> dict[str, Any]:
         super().run(tmp, variables)  # refuses async

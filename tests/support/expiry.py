@@ -10,6 +10,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import run
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import Context
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -22,10 +23,11 @@ def _filled(options: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
     return made | {name: [_filled(options[name]["options"], each) for each in given[name]] for name in given if options[name].get("elements") == "dict"}
 
 
-def look(**options: Any) -> run.Result:
+def look(place: Place | None = None, /, **options: Any) -> run.Result:
     """Judge at ``pki.NOW``, without the machine's roots."""
     params = _filled(documented.options("certificate_expiry_info"), {"now": NOW.isoformat(), "system_roots": False, **options})
-    return run.look(Request.from_params(params), Context(environ={}, sleep=lambda _: None, now=lambda: NOW))
+    context = Context(environ={}, sleep=lambda _: None, now=lambda: NOW, place=place or Place())
+    return run.look(Request.from_params(params), context)
 
 
 def codes(result: run.Result) -> set[str]:

@@ -104,11 +104,11 @@ class Environment:
         endpoint = {"host": HOST, "port": port, "addresses": ["127.0.0.1"]}
         gateway = {"issuer": "acme", "ca_file": "/roots.pem", "hostnames": [HOST], "https_port": port, "namespace": "ingress"}
         play = load_yaml(CHECKOUT / "playbooks/certificates.yml")
-        play[0]["pre_tasks"] = play[0]["pre_tasks"][1:]
-        play[0]["vars_files"] = [str(CHECKOUT / "playbooks" / name) for name in play[0]["vars_files"]]
+        play[-1]["pre_tasks"] = play[-1]["pre_tasks"][1:]
+        play[-1]["vars_files"] = [str(CHECKOUT / "playbooks" / name) for name in play[-1]["vars_files"]]
         # As an earlier run left it; the role's own comes after it.
-        play[0]["vars"]["ingress_result"] = gateway | {"certificates": {"endpoints": [endpoint]}}
-        play[0]["vars"]["__ingress_image"] = {"images": {"gateway": {"reference": "-"}}}
+        play[-1]["vars"]["ingress_result"] = gateway | {"certificates": {"endpoints": [endpoint]}}
+        play[-1]["vars"]["__ingress_image"] = {"images": {"gateway": {"reference": "-"}}}
         (self.folder / "play.yml").write_text(yaml.safe_dump(play).replace("tasks/renew.yml", str(CHECKOUT / "playbooks/tasks/renew.yml")))
         known = {
             "slipway_environment": "prod",

@@ -92,8 +92,8 @@ class Environment:
         known = PROD | {"slipway_state_dir": str(self.state), "aws_region": self.aws.region, "certificates_ca_file": str(self.zoo.folder / "root.pem")}
         play = load_yaml(CHECKOUT / "playbooks/certificates.yml")
         # Skip the first task, which takes the environment's lock and checks the builds; it has its own tests.
-        play[0]["pre_tasks"] = play[0]["pre_tasks"][1:]
-        play[0]["vars_files"] = [str(CHECKOUT / "playbooks" / name) for name in play[0]["vars_files"]]
+        play[-1]["pre_tasks"] = play[-1]["pre_tasks"][1:]
+        play[-1]["vars_files"] = [str(CHECKOUT / "playbooks" / name) for name in play[-1]["vars_files"]]
         text = yaml.safe_dump(play).replace("tasks/renew.yml", str(CHECKOUT / "playbooks/tasks/renew.yml"))
         (self.state / "play.yml").write_text(text)
         self.aws.log.clear()

@@ -4,17 +4,13 @@
 
 from __future__ import annotations
 
-import base64
-import binascii
-import re
-from collections.abc import Iterator
 from datetime import UTC, datetime
 from functools import lru_cache
 from hashlib import sha256
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der as walk
-from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import rewrite
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pem, rewrite
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
 from cryptography import x509
 from cryptography.exceptions import UnsupportedAlgorithm
@@ -22,12 +18,7 @@ from cryptography.hazmat.primitives.asymmetric import dsa, ec, rsa
 from cryptography.hazmat.primitives.asymmetric.types import PublicKeyTypes
 from cryptography.hazmat.primitives.serialization import load_der_public_key
 
-CERTIFICATES = ("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE")  # labels of the three kinds in OpenSSL
-# Text around blocks is ignored, and so are different or missing line breaks (RFC 7468 §2). Markers are paired in code: a regular expression for whole
-# blocks takes minutes for a megabyte of unfinished blocks, and would merge a truncated block with the next.
-_MARKER = re.compile(rb"-----(BEGIN|END) ([A-Z0-9 #]{1,40})-----")
-# Escaped characters of JSON, YAML and variable files, such as line breaks: \n, \/, \u003d.
-_ESCAPED = re.compile(rb"\\+(?:u00([0-9A-Fa-f]{2})|[nrt])?")
+CERTIFICATES, pem_blocks = pem.CERTIFICATES, pem.blocks
 _CURVES = {"secp256r1": "P-256", "secp384r1": "P-384", "secp521r1": "P-521"}
 _KEPT = 1024
 _NEVER = datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC)  # RFC 5280 §4.1.2.5
@@ -118,30 +109,6 @@ def signed_bytes(data: bytes) -> bytes:
     """Return the part of a certificate that its issuer signed (tbsCertificate)."""
     body = walk.element(data, walk.element(data, 0).start)
     return data[body.begin : body.end]
-
-
-def pem_blocks(data: bytes) -> Iterator[tuple[str, bytes | None]]:
-    """Yield the label and content of each PEM block. The content is None if it is truncated, not base64, or encrypted as in RFC 1421."""
-    begun: re.Match[bytes] | None = None
-    for marker in _MARKER.finditer(data):
-        if marker[1] == b"BEGIN":
-            if begun:
-                yield begun[2].decode(), None
-            begun = marker
-        elif begun:
-            yield begun[2].decode(), _content(data[begun.end() : marker.start()]) if begun[2] == marker[2] else None
-            begun = None
-    if begun:
-        yield begun[2].decode(), None
-
-
-def _content(text: bytes) -> bytes | None:
-    if b"\\" in text:  # never part of base64, so it must be an escaped character
-        text = _ESCAPED.sub(lambda match: bytes.fromhex(match[1].decode()) if match[1] else b"", text)
-    try:
-        return base64.b64decode(b"".join(text.split()), validate=True)
-    except binascii.Error:
-        return None
 
 
 def _named(data: bytes, name: walk.Element) -> str:

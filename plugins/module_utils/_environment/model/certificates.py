@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import HOST_LABEL
 
 Row = Mapping[str, Any]
 """A row of ``certificate_expiry_info``."""
@@ -32,7 +33,8 @@ class Renewal:
     def ours(self) -> list[Row]:
         """Certificates in use that the environment renews: signed by its own authority, or served by its gateway for a CA that speaks ACME."""
         own = {name for row in self._held(("ca", "ca-next", "ca-previous")) for name in _values(row, "subject")}
-        used = [row for row in self.rows if row["source"] != "own" and row["certificates"]]
+        in_reach = [row for row in self.rows if HOST_LABEL not in row["labels"]]  # no role installs files on servers
+        used = [row for row in in_reach if row["source"] != "own" and row["certificates"]]
         signed = [row for row in used if row["certificates"][0]["issuer"] in own and not row["certificates"][0]["is_ca"]]
         at_gateway = [row for row in used if self._is_at_gateway(row["labels"])] if self.environment.gateway_by_acme else []
         return [*signed, *(row for row in at_gateway if row not in signed)]

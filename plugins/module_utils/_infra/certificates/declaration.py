@@ -47,7 +47,11 @@ _ENDPOINTS: Option = {"elements": "raw", "keys": "_infra.certificates.expiry.end
 _ACM = dict.fromkeys(("arn", "name", "certificate", "certificate_file", "key_file", "region", "profile", "endpoint_url"), TEXT) | {"tags": {"type": "dict"}}
 _VARIABLES: Variables = {
     "certificates_endpoints": ("Further servers whose certificates C(certificates.yml) checks.", _ENDPOINTS),
-    "certificates_files": ("Further files to check.", {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"}),
+    "certificates_files": ("Further files of the controller.", {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"}),
+    "certificates_host_files": (
+        "Files to check on each host that has this variable, through its connection. Set it for a group of servers.",
+        {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"},
+    ),
     "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "certificate_expiry_info.kubernetes"}),
     "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "certificate_expiry_info.cluster"}),
     "certificates_aws": ("Further regions of AWS to check.", {"like": "certificate_expiry_info.aws"}),

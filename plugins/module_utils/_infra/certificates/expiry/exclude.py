@@ -10,10 +10,11 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import PurePath
 
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Row
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import HOST_LABEL
 
 
-def matcher(patterns: Sequence[str]) -> Callable[[ObservedCertificate], bool]:
+def matcher(patterns: Sequence[str]) -> Callable[[ObservedCertificate | Row], bool]:
     """Return whether a shell pattern matches the name of a row, its object, or the end of its path or of a folder above it."""
     spelled = {os.path.expanduser(pattern).rstrip("/") for pattern in patterns} - {""}  # noqa: PTH111  a path would lose parts of a name
     spelled |= {pattern.replace("**/", "") for pattern in spelled}  # it also stands for no folder
@@ -21,13 +22,12 @@ def matcher(patterns: Sequence[str]) -> Callable[[ObservedCertificate], bool]:
     return lambda found: bool(spelled) and any(name in spelled or fits(name) for name in _names(found))
 
 
-def _names(found: ObservedCertificate) -> Iterator[str]:
+def _names(found: ObservedCertificate | Row) -> Iterator[str]:
     labels = found.labels
     yield from (found.name, found.name.partition("#")[0])
     if "object" in labels:
         name = "/".join(labels[key] for key in ("namespace", "object") if key in labels)
         yield from (name, f"{labels['kind']} {name}")
-    if "host" in labels:
-        yield labels["host"]
+    yield from (labels[key] for key in ("host", HOST_LABEL) if key in labels)
     parts = PurePath(labels.get("path", "")).parts
     yield from (str(PurePath(*parts[begin:end])) for end in range(1, len(parts) + 1) for begin in range(end))

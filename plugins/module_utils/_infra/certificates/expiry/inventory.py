@@ -10,7 +10,7 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import errors
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import exclude, signers
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import exclude, packages, signers
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.judge import judge
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem, Row
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
@@ -104,6 +104,8 @@ def problem(error: Exception, where: str) -> Problem:
     """Convert an error into a problem. Include only the text of Slipway's own errors, because others may quote the content of a file."""
     if isinstance(error, Unreadable):
         return Problem(error.code, str(error))
+    if isinstance(error, ImportError) and (advice := packages.advice(error, where)):
+        return Problem("unsupported", f"{where}: {advice}")
     code = next((code for kind, code in _CODES if isinstance(error, kind)), "unreadable")
     if isinstance(error, errors.SlipwayError):
         return Problem(code, error.message)

@@ -71,7 +71,7 @@ def judge(found: ObservedCertificate, thresholds: Thresholds, now: datetime, roo
         dates = [_of_list(each) for each in dates]
     problems += [each.problem for each in dates if each.problem]
     problems += _outside_path(found.chain, matters, limits, now)
-    return _row(found, _sorted(problems), dates, path, now)
+    return _row(found, _sorted(problems), dates, path, now, limits)
 
 
 @lru_cache(maxsize=1024)
@@ -147,7 +147,14 @@ def _sorted(problems: Iterable[Problem]) -> tuple[Problem, ...]:
     return tuple(sorted(dict.fromkeys(problems), key=lambda problem: problem.verdict.urgency))
 
 
-def _row(found: ObservedCertificate, problems: tuple[Problem, ...], dates: list[Dates], path: tuple[Certificate, ...] | None, now: datetime) -> Row:
+def _row(
+    found: ObservedCertificate,
+    problems: tuple[Problem, ...],
+    dates: list[Dates],
+    path: tuple[Certificate, ...] | None,
+    now: datetime,
+    limits: Thresholds,
+) -> Row:
     first = min((each.certificate for each in dates), key=lambda certificate: certificate.not_after, default=None)
     lifetime = first.lifetime if first else None
     return Row(
@@ -164,6 +171,7 @@ def _row(found: ObservedCertificate, problems: tuple[Problem, ...], dates: list[
         renew_at=min((each.renew_at for each in dates if each.renew_at), default=None),
         certificates=tuple(map(_without_bytes, found.chain)),
         facts=found.facts,
+        thresholds=limits,
     )
 
 

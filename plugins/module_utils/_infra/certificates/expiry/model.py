@@ -139,6 +139,9 @@ class Threshold:
 
     fraction: float
     days: float
+    days_at: str = field(default="", compare=False)
+    """The option in which the user wrote the days; "" for the default."""
+    has_own_fraction: bool = field(default=False, compare=False)
 
     def left(self, lifetime: timedelta | None) -> timedelta:
         """Return the remaining time for a certificate with this lifetime. If the lifetime is unknown (None), use the days."""
@@ -168,7 +171,7 @@ class Window:
 class ObservedCertificate:
     """A row of the result before it is judged.
 
-    ``source``: endpoint, file, kubernetes, cluster, aws or own. ``name``: the name for users (``example.com:443``, ``/etc/x.pem#2``,
+    ``source``: endpoint, file, content, kubernetes, cluster, aws or own. ``name``: the name for users (``example.com:443``, ``/etc/x.pem#2``,
     ``Secret ns/name tls.crt#1``). ``chain``: leaf first, as found; empty if none could be read, which a problem explains. ``peer``: the name
     or address that clients request; with it, the chain is verified as by a client; without it, only dates are judged.
     ``roots``: those that clients of this peer trust, instead of the request's. ``thresholds``: instead of the request's.
@@ -212,6 +215,7 @@ class Row:
     renew_at: datetime | None = None
     certificates: tuple[Certificate, ...] = ()
     facts: Mapping[str, Any] = field(default_factory=dict)
+    thresholds: Thresholds = field(default=DEFAULT, compare=False)
 
     @property
     def reasons(self) -> tuple[str, ...]:
@@ -251,3 +255,31 @@ def row_json(row: Row) -> dict[str, Any]:
         "certificates": [certificate_json(certificate) for certificate in row.certificates],
         "facts": dict(row.facts),
     }
+
+
+def row_from_json(written: Mapping[str, Any]) -> Row:
+    """Reverse ``row_json``. Raise ``KeyError``, ``TypeError`` or ``ValueError`` for anything else."""
+    return Row(
+        source=written["source"],
+        name=written["name"],
+        verdict=Verdict(written["verdict"]),
+        labels=dict(written["labels"]),
+        problems=tuple(map(Problem, written["codes"], written["reasons"])),
+        not_after=_moment(written["not_after"]),
+        path_not_after=_moment(written["path_not_after"]),
+        sent_not_after=_moment(written["sent_not_after"]),
+        remaining_seconds=written["remaining_seconds"],
+        lifetime_seconds=written["lifetime_seconds"],
+        renew_at=_moment(written["renew_at"]),
+        certificates=tuple(map(_certificate_from_json, written["certificates"])),
+        facts=dict(written["facts"]),
+    )
+
+
+def _certificate_from_json(written: Mapping[str, Any]) -> Certificate:
+    begins, ends = _moment(written["not_before"]), datetime.fromisoformat(written["not_after"])
+    return Certificate(**{**written, "not_before": begins, "not_after": ends, "names": tuple(written["names"])})
+
+
+def _moment(written: str | None) -> datetime | None:
+    return datetime.fromisoformat(written) if written else None

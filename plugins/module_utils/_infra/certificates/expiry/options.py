@@ -31,6 +31,25 @@ class FilePart:
 
 
 @dataclass(frozen=True)
+class ContentPart:
+    """``text``: the content of a file, which may have a private key."""
+
+    name: str
+    text: str = field(repr=False)
+    password_file: str = ""
+    password_variable: str = ""
+    thresholds: Thresholds | None = None
+
+
+@dataclass(frozen=True)
+class Registered:
+    """Earlier results of the module, in a variable of each host. ``hosts``: None for those of the play."""
+
+    variable: str
+    hosts: tuple[str, ...] | None = None
+
+
+@dataclass(frozen=True)
 class KubernetesPart:
     """``namespaces``: empty for all. ``keys``: shell patterns for the keys of Secrets and ConfigMaps that may contain certificates."""
 
@@ -95,6 +114,9 @@ class Request:
 
     endpoints: tuple[Endpoint, ...] = ()
     files: tuple[FilePart, ...] = ()
+    remote_src: bool | None = None
+    content: tuple[ContentPart, ...] = ()
+    registered: Registered | None = None
     kubernetes: tuple[KubernetesPart, ...] = ()
     cluster: tuple[ClusterPart, ...] = ()
     aws: tuple[AwsPart, ...] = ()
@@ -123,6 +145,9 @@ class Request:
         return cls(
             endpoints=tuple(dict.fromkeys(endpoints(params["endpoints"], base, params["verify"], getproxies_environment()))),
             files=_parts(FilePart, [_file(each, f"files[{place}]") for place, each in enumerate(params["files"])], "files", base),
+            remote_src=params.get("remote_src"),
+            content=_parts(ContentPart, _contents(params.get("content")), "content", base),
+            registered=_registered(params["registered"]) if params.get("registered") else None,
             kubernetes=_parts(KubernetesPart, params["kubernetes"], "kubernetes", base),
             cluster=_parts(ClusterPart, params["cluster"], "cluster", base),
             aws=_parts(AwsPart, params["aws"], "aws", base),
@@ -156,7 +181,7 @@ def moment(text: str) -> datetime:
     return found.astimezone(UTC)
 
 
-Part = TypeVar("Part", FilePart, KubernetesPart, ClusterPart, AwsPart, OwnPart)
+Part = TypeVar("Part", FilePart, ContentPart, KubernetesPart, ClusterPart, AwsPart, OwnPart)
 
 
 def _parts(kind: type[Part], written: Sequence[Mapping[str, Any]], where: str, base: Thresholds) -> tuple[Part, ...]:
@@ -183,7 +208,36 @@ def _file(written: Any, where: str) -> Mapping[str, Any]:
     if written.get("key_file") and is_pattern(written["path"]):
         raise InvalidInput(f"{where}.key_file: a key belongs to a single file, but {written['path']} is a pattern; list the keys in files instead")
     check_keys(written, known, where)
+    for key in ("path", "key_file", "password_file"):
+        if not isinstance(written.get(key) or "", str) or "\0" in (written.get(key) or ""):
+            raise InvalidInput(f"{where}.{key}: write a path as text, without null bytes")
     return written
+
+
+def _contents(written: Any) -> list[Mapping[str, Any]]:
+    if isinstance(written, list):
+        return [_content(entry, f"content[{place}]") for place, entry in enumerate(written)]
+    return [] if written is None else [_content(written, "content")]
+
+
+def _content(written: Any, where: str) -> Mapping[str, Any]:
+    """Check an entry of ``content``. No message quotes its text."""
+    entry = written if isinstance(written, Mapping) else {"text": written}
+    text = entry.get("text")
+    if not isinstance(text, str):
+        raise InvalidInput(f"{where}: write the text of a certificate, or a mapping with the keys name and text")
+    if "password" in entry:
+        advice = "use password_file or password_variable"
+        raise InvalidInput(f"{where}.password: a password in a task appears in its logs; {advice}")
+    check_keys(entry, [key.name for key in fields(ContentPart)], where)
+    return {**entry, "name": str(entry.get("name") or where)}
+
+
+def _registered(written: Mapping[str, Any]) -> Registered:
+    variable, hosts = written["variable"], written.get("hosts")
+    if not variable.isidentifier():
+        raise InvalidInput("registered.variable: write the name that follows register, without braces")
+    return Registered(variable, None if hosts is None else tuple(dict.fromkeys(hosts)))
 
 
 def _given(written: Any) -> Any:

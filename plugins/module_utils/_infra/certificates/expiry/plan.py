@@ -21,6 +21,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
 
 _HERE = __name__.rpartition(".")[0]
 
@@ -36,6 +37,7 @@ class Context:
     clock: Callable[[], float] = time.monotonic
     sleep: Callable[[float], None] = time.sleep
     now: Callable[[], datetime] = utc_now
+    place: Place = field(default_factory=Place)
 
 
 Collect = Callable[[Sequence[Any], Request, Context], Iterator[ObservedCertificate]]
@@ -77,6 +79,7 @@ class Addition:
 SOURCES = (
     Source("endpoint", "endpoints", "endpoints.run"),
     Source("file", "files", "sources.files"),
+    Source("content", "content", "sources.texts"),
     Source("kubernetes", "kubernetes", "sources.kubernetes"),
     Source("cluster", "cluster", "sources.cluster"),
     Source("aws", "aws", "sources.aws"),

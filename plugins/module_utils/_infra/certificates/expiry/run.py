@@ -4,16 +4,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, fields
 from datetime import datetime
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry import exclude, fleet, limits
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.inventory import take
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import of_all
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Row, of_all
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Reports, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.plan import SOURCES, Context, Source
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report import files, listing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.report.table import by_urgency, table
@@ -35,6 +37,7 @@ class Result:
     changed_files: list[str]
     findings: list[dict[str, Any]]
     excluded: list[str]
+    warnings: list[str]
 
 
 def look(
@@ -49,12 +52,13 @@ def look(
     files.check(request.reports, check_mode)
     started, at = context.clock(), request.now or now()
     excluded: list[str] = []
-    rows = by_urgency(list(take(request, context, lambda: at, sources, excluded=excluded)))
+    own = list(take(request, context, lambda: at, sources, excluded=excluded))
+    rows = by_urgency(fleet.joined(own, _registered(request, context.place, excluded)))
     if show:
         for line in table(rows, at, limit=SHOWN):
             show(line)
     found = listing.findings(rows, at)
-    changed = files.save(request.reports, rows, at, check_mode)
+    changed, warnings = _save(request.reports, rows, at, check_mode, context.place)
     return Result(
         changed=bool(changed),
         verdict=str(of_all(rows)),
@@ -66,4 +70,33 @@ def look(
         changed_files=changed,
         findings=attention(found),
         excluded=sorted(set(excluded)),
+        warnings=[*limits.overridden(own), *warnings],
     )
+
+
+def _registered(request: Request, place: Place, excluded: list[str]) -> list[Row]:
+    rows = list(fleet.registered_rows(request.registered, place, excluded)) if request.registered else []
+    is_excluded = exclude.matcher(request.exclude)
+    excluded.extend(row.name for row in rows if is_excluded(row))
+    return [row for row in rows if not is_excluded(row)]
+
+
+def _save(
+    reports: Reports,
+    rows: Sequence[Row],
+    at: datetime,
+    check_mode: bool,
+    place: Place,
+) -> tuple[list[str], list[str]]:
+    """Write each report, with the rows of other hosts that share it. Return the changed paths, and warnings."""
+    changed, warnings = [], []
+    for option in (option.name for option in fields(Reports) if getattr(reports, option.name)):
+        path = getattr(reports, option)
+        with fleet.sharing(path, rows, place) as all_rows:
+            changed += files.save(Reports(**{option: path}), by_urgency(all_rows), at, check_mode)
+        if len(all_rows) > len(rows):
+            warnings.append(
+                f"{option}: several hosts write {path}, which is incomplete until the last one has added its rows; "
+                "register their results, and write it once with the option registered"
+            )
+    return changed, warnings

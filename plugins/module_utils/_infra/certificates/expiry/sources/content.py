@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import base64
-import binascii
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -13,8 +11,9 @@ from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
-from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, read
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import der, pem, read
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import public
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import jks, keys, pkcs12
 
@@ -23,8 +22,6 @@ Passwords = Callable[[], Sequence[bytes]]
 # A file with such a name should be a store. Other files that a pattern matches, such as a README, are ignored if they are not.
 _SUFFIXES = (".pem", ".crt", ".cer", ".cert", ".der", ".p7b", ".p7c", ".p12", ".pfx", ".jks", ".jceks", ".ks", ".keystore", ".truststore", ".crl")
 _CERTIFICATES_OF_PKCS7 = 0xA0  # [0], of SignedData
-# Labels of OpenSSL and others for PKCS#7 in PEM. Windows labels it as a certificate.
-_PKCS7 = ("PKCS7", "CMS", "PKCS #7 SIGNED DATA")
 _SMALLEST_KEY = 32  # bytes
 _MOST_KEYS = 16  # of a store, because each may take a second to decrypt
 
@@ -89,22 +86,14 @@ def parse(data: bytes, passwords: Passwords = none) -> Content:
         return _pkcs12(data, passwords)
     if data[:1] == b"\x30":
         return _der(data, passwords)
-    bare = _from_base64(data)
+    bare = pem.from_base64(data)
     return parse(bare, passwords) if bare else Content("")
-
-
-def _from_base64(data: bytes) -> bytes | None:
-    """Decode DER or PEM from plain base64, as APIs and Secrets return it."""
-    text = b"".join(data.split()) if data.lstrip()[:2] in (b"MI", b"LS") else b""
-    try:
-        return base64.b64decode(text, validate=True)
-    except binascii.Error:
-        return None
 
 
 def meant(content: Content, name: str) -> bool:
     """Return whether a file or key that a pattern matched is a store: it has certificates, or its kind or name implies some."""
-    return bool(content.chains or content.lists) or (not content.foreign and (bool(content.kind) or name.lower().endswith(_SUFFIXES)))
+    is_named_so = name.lower().removesuffix(".vault").endswith(_SUFFIXES)
+    return bool(content.chains or content.lists) or (not content.foreign and (bool(content.kind) or is_named_so))
 
 
 def rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
@@ -215,11 +204,14 @@ def _given(passwords: Passwords) -> Iterator[bytes]:
 def _pem(data: bytes, passwords: Passwords) -> Content:
     parts, number = _Parts(passwords), 0
     for label, content in read.pem_blocks(data):
-        if label in keys.LABELS:
+        if label.startswith(public.WITHHELD):
+            parts.others.append(label.removeprefix(public.WITHHELD))
+            parts.private.append(keys.withheld(content))
+        elif label in pem.KEYS:
             parts.add_key(label, content, b"Proc-Type: 4,ENCRYPTED" in data)
         elif label == "X509 CRL":
             parts.add(content, f"revocation list {len(parts.lists) + 1}: ")
-        elif label in read.CERTIFICATES or label in _PKCS7:
+        elif label in read.CERTIFICATES or label in pem.PKCS7:
             number += 1
             parts.add(content, f"certificate {number}: ")
         else:

@@ -16,9 +16,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import pbe
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.types import PublicKeyTypes
-from cryptography.hazmat.primitives.serialization import load_der_private_key
+from cryptography.hazmat.primitives.serialization import load_der_private_key, load_der_public_key
 
-LABELS = ("PRIVATE KEY", "ENCRYPTED PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "DSA PRIVATE KEY")
 _CERTIFICATE = re.compile(r"(.*?)(?:([._-]?)(?:cert|certificate|crt|fullchain))?(\d*)\.(?:crt|cer|cert|pem|der)")
 
 
@@ -45,6 +44,14 @@ def key(data: bytes, passwords: Iterable[bytes | None] = ()) -> Key:
         return Key()
     except (ValueError, IndexError):
         return Key(damaged=True)
+
+
+def withheld(public: bytes | None) -> Key:
+    """Read the public part of a key that stayed on its host (``host/public.py``)."""
+    try:
+        return Key(damaged=True) if public is None else Key(load_der_public_key(public))
+    except (ValueError, UnsupportedAlgorithm):
+        return Key()
 
 
 def _plain(data: bytes) -> Key:

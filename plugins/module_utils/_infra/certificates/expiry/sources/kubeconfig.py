@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import base64
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -18,6 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 
 _LISTS = re.compile(rb"""^["']?(?:clusters|users)["']?\s*:""", re.MULTILINE)
 _BEGINNING = re.compile(rb"""(?:\s|#[^\n]*\n|---|\{)*["']?(?:apiVersion|kind|clusters|users|contexts|current-context|preferences|extensions)["']?\s*:""")
+
+Read = Callable[[Path], bytes]
 
 
 @dataclass(frozen=True)
@@ -93,7 +95,13 @@ def server(data: bytes, context: str = "") -> Server | None:
     )
 
 
-def found(data: bytes, row: ObservedCertificate, folder: Path, context: str | None = None) -> Iterator[ObservedCertificate]:
+def found(
+    data: bytes,
+    row: ObservedCertificate,
+    folder: Path,
+    context: str | None = None,
+    read: Read = paths.content,
+) -> Iterator[ObservedCertificate]:
     """Yield the rows of a kubeconfig. ``row``: that of the file, without certificates. ``folder``: the base of relative paths."""
     try:
         named = references(data, context)
@@ -101,23 +109,24 @@ def found(data: bytes, row: ObservedCertificate, folder: Path, context: str | No
         yield replace(row, problems=(Problem("damaged", str(error)),))
         return
     for each in named:
-        yield from _of(each, replace(row, name=f"{row.name} {each.kind} {each.name}", labels={**row.labels, "kind": each.kind, "key": each.name}), folder)
+        labels = {**row.labels, "kind": each.kind, "key": each.name}
+        yield from _of(each, replace(row, name=f"{row.name} {each.kind} {each.name}", labels=labels), folder, read)
 
 
-def _of(reference: Reference, row: ObservedCertificate, folder: Path) -> Iterator[ObservedCertificate]:
+def _of(reference: Reference, row: ObservedCertificate, folder: Path, read: Read) -> Iterator[ObservedCertificate]:
     try:
-        parsed = content.parse(_data(reference, folder))
+        parsed = content.parse(_data(reference, folder, read))
     except ValueError:  # also raised for non-ASCII characters
         yield replace(row, problems=(Problem("damaged", f"the certificate of its {reference.kind} {reference.name} is not valid base64"),))
     except paths.Unreadable as error:
         yield replace(row, problems=(Problem(error.code, f"it refers to {folder / reference.path}: {error}"),))
     else:
-        yield from content.rows(_with_key(parsed, reference.key, folder) if reference.key else parsed, row)
+        yield from content.rows(_with_key(parsed, reference.key, folder, read) if reference.key else parsed, row)
 
 
-def _with_key(parsed: content.Content, key: Reference, folder: Path) -> content.Content:
+def _with_key(parsed: content.Content, key: Reference, folder: Path, read: Read) -> content.Content:
     try:
-        private = content.parse(_data(key, folder))
+        private = content.parse(_data(key, folder, read))
     except ValueError:
         private = content.Content("")
     except paths.Unreadable:
@@ -125,8 +134,8 @@ def _with_key(parsed: content.Content, key: Reference, folder: Path) -> content.
     return parsed.with_key(private, key.path or "client-key-data")
 
 
-def _data(reference: Reference, folder: Path) -> bytes:
-    return base64.b64decode("".join(reference.data.split()), validate=True) if reference.data else paths.content(folder / reference.path)
+def _data(reference: Reference, folder: Path, read: Read) -> bytes:
+    return base64.b64decode("".join(reference.data.split()), validate=True) if reference.data else read(folder / reference.path)
 
 
 def _loaded(data: bytes) -> Mapping[str, Any]:

@@ -11,14 +11,11 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, Unreadable
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import paths
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import kubelet_files
 
-PKI = "var/lib/kubelet/pki"
+PKI = kubelet_files.PKI
 _CLIENT, _SERVER, _SELF_SIGNED = "kubelet-client-current.pem", "kubelet-server-current.pem", "kubelet.crt"
 _DATED = re.compile(r"(kubelet-(?:client|server))-\d{4}(?:-\d\d){5}\.pem")
-_CONFIGURATIONS = ("var/lib/kubelet/config.yaml", "etc/kubernetes/kubelet-config.yaml", "etc/kubernetes/kubelet/config.json")  # kubeadm, Kubespray, EKS
-# Flags take precedence over the configuration, and later ones over earlier ones.
-_FLAGS = ("etc/systemd/system/kubelet.service", "etc/systemd/system/kubelet.service.d/*.conf", "var/lib/kubelet/kubeadm-flags.env", "etc/*/kubelet")
 _ROTATES = re.compile(r"--rotate-server-certificates(?:=(\w+))?")
 _GIVEN = re.compile(r"""--tls-cert-file[= ]([^\s"']+)""")
 
@@ -42,32 +39,30 @@ class Serving:
 
 def serving(root: Path) -> Serving:
     """Read the kubelet's settings on the node with this root folder."""
-    written = next(filter(None, (text(root / name) for name in _CONFIGURATIONS)), "")
+    return _parsed(*kubelet_files.settings(root))
+
+
+def _parsed(written: str, flags: str) -> Serving:
     try:
         settings = _yaml.read_one(written.encode(), "it", KUBECONFIG) if written else None
     except Unreadable:
         settings = None
     known = settings if isinstance(settings, Mapping) else {}
-    texts = (text(path) for pattern in _FLAGS for path in paths.matching(str(root / pattern)) if isinstance(path, Path))
-    flags = "\n".join(line for each in texts for line in each.splitlines() if not line.lstrip().startswith("#"))
     rotates = [bool(known.get("serverTLSBootstrap")) if known else None, *(value.lower() not in ("false", "f", "0") for value in _ROTATES.findall(flags))]
     return Serving(rotates[-1], str([known.get("tlsCertFile") or "", *_GIVEN.findall(flags)][-1]))
 
 
-def left_behind(path: Path, among: Callable[[Path], bool]) -> bool:
+def left_behind(
+    path: Path,
+    among: Callable[[Path], bool],
+    settings: Callable[[Path], tuple[str, str]] = kubelet_files.settings,
+) -> bool:
     """Return whether this is a file that a kubelet no longer uses. ``among``: whether another file is checked, so that it can stand for this one."""
     folder = path.absolute().parent
     if path.name == "bootstrap-kubelet.conf":
         return among(folder / "kubelet.conf")
     if not path.name.startswith("kubelet"):
         return False
-    known = serving(folder.parents[PKI.count("/")]) if str(folder).endswith(f"/{PKI}") else Serving()
+    root = kubelet_files.root_of(path)
+    known = _parsed(*settings(root)) if root else Serving()
     return known.left_behind(path.name, lambda name: among(folder / name))
-
-
-def text(path: Path) -> str:
-    """Return the content of a file; "" if it can't be read."""
-    try:
-        return paths.content(path).decode(errors="replace")
-    except paths.Unreadable:
-        return ""

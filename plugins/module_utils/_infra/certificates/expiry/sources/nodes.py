@@ -9,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.certificate import Certificate
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import kubelet_files
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import ObservedCertificate, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import content, files, kubelet, paths
 
@@ -42,7 +43,7 @@ def found(root: Path, authorities: tuple[Certificate, ...], row: ObservedCertifi
 
 def _repeats(path: Path) -> bool:
     """Return whether this is the kubelet's kubeconfig, and refers to a file that a pattern matches as well. Old ones contain a certificate."""
-    return path.name == "kubelet.conf" and "client-certificate-data" not in kubelet.text(path)
+    return path.name == "kubelet.conf" and "client-certificate-data" not in kubelet_files.text(path)
 
 
 def _file(root: Path, path: Path, row: ObservedCertificate) -> Iterator[ObservedCertificate]:

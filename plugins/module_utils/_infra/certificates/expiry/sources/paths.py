@@ -3,6 +3,7 @@
 """Find files by shell patterns, and read them consistently.
 
 This does not use ``glob``, which skips folders without read permission, because an unreadable file must not look like a missing one.
+It also runs on managed hosts, so it needs only Python 3.8.
 """
 
 from __future__ import annotations
@@ -33,12 +34,31 @@ def expanded(path: str) -> Path:
     """Replace ``~`` with the home folder. Raise ``Unreadable`` if there is no such user."""
     try:
         return Path(path).expanduser()
-    except RuntimeError:
+    except (RuntimeError, KeyError):
         raise Unreadable("missing", f"there is no user for the home folder {path.partition('/')[0]}") from None
+
+
+def located(written: str, folders: Sequence[str] = ()) -> Path:
+    """Return the path or pattern that a user means: as written, else with its variables, else in one of ``folders``.
+
+    Raise ``Unreadable``.
+    """
+    literal, filled = expanded(written), expanded(os.path.expandvars(written))
+    candidates = list(dict.fromkeys([literal, filled, *(Path(folder, filled) for folder in folders)]))
+    return next(filter(_names_something, candidates), filled) if len(candidates) > 1 else literal
+
+
+def _names_something(path: Path) -> bool:
+    return is_there(path) or any(matching(str(path)))
 
 
 def is_pattern(path: str) -> bool:
     return bool(_MAGIC.search(path))
+
+
+def is_single(path: Path) -> bool:
+    """Return whether it names one file and is no pattern. A name may have brackets."""
+    return not is_pattern(str(path)) or is_file(path)
 
 
 def matching(pattern: str) -> Iterator[Path | OSError]:
@@ -93,7 +113,7 @@ def is_file(path: Path) -> bool:
 
 def is_folder(path: Path, follow: bool = True) -> bool:
     try:
-        return stat.S_ISDIR(path.stat(follow_symlinks=follow).st_mode)
+        return stat.S_ISDIR((path.stat() if follow else path.lstat()).st_mode)
     except OSError:
         return False
 

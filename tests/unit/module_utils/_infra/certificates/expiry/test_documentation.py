@@ -30,7 +30,7 @@ def row(page: str, first: str) -> str:
 
 @pytest.mark.parametrize("verdict", list(Verdict))
 def test_each_code_stands_in_the_list_of_its_verdict(verdict: Verdict) -> None:
-    (listed,) = (text for text in documentation("certificate_expiry_info")["description"] if text.startswith(f"Codes of V({verdict}):"))
+    (listed,) = (text for text in documentation("certificate_expiry_info")["notes"] if text.startswith(f"Codes of V({verdict}):"))
     written = re.findall(r"C\((\w+)\)", listed)
     assert sorted(written) == sorted(code for code, least in CODES.items() if least is verdict)
 

@@ -1,0 +1,112 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An action that runs on the controller, and may also visit the task's host with its module's ``main``."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
+from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, untagged
+
+_MODULE = "slipway.platform.certificate_expiry_info"
+_LONGEST_REASON = 400
+
+
+class VisitingAction(CoreAction):
+    """With ``remote_src: true``, the keywords ``become`` and ``delegate_to`` hold as for any module."""
+
+    _variables: dict[str, Any]
+    _facts: dict[str, Any]
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        self._variables, self._facts = task_vars or {}, {}
+        result = super().run(tmp, task_vars)
+        return result | {"ansible_facts": self._facts} if self._facts else result
+
+    def _check_keywords(self, variables: dict[str, Any]) -> list[str]:
+        remote_src = self._task.args.get("remote_src")
+        if boolean(remote_src, strict=False):
+            return []
+        warnings = super()._check_keywords(variables)
+        return [] if remote_src is not None and self._is_remote() else warnings
+
+    def place(self) -> Place:
+        host = str(self._variables.get("inventory_hostname", ""))
+        searched = [str(folder) for folder in self._variables.get("ansible_search_path", ()) if not _is_shipped(folder)]
+        return Place(
+            host="" if host in constants.LOCALHOST else host,
+            target=self._target(),
+            is_remote=self._is_remote(),
+            folders=[place for folder in searched for place in (folder, f"{folder}/files")],
+            play_hosts=untagged(self._variables.get("ansible_play_hosts_all", [])),
+            run_folder=Path(constants.DEFAULT_LOCAL_TMP) if host else None,  # type: ignore[attr-defined]
+            visit=self._visit,
+            decrypt=self._decrypt,
+            registered=partial(_variable_of, self._variables),
+        )
+
+    def _target(self) -> str:
+        return str(getattr(self._task, "delegate_to", None) or self._variables.get("inventory_hostname", ""))
+
+    def _is_remote(self) -> bool:
+        return bool(self._target()) and not _keywords._is_controller(self._target(), self._connection)
+
+    def _visit(self, arguments: dict[str, Any]) -> str:
+        """Run the module without the keyword ``environment``, which Ansible would put into the host's command line."""
+        variables = self._variables
+        # Slipway's inventories name the controller's Python for all hosts, but others do not have it.
+        if self._is_remote() and "ansible_playbook_python" in str(variables.get("ansible_python_interpreter")):
+            variables = variables | {"ansible_python_interpreter": "auto_silent"}
+        given, self._task.environment = self._task.environment, []
+        try:
+            result = self._execute_module(module_name=_MODULE, module_args=arguments, task_vars=variables)
+        except AnsibleConnectionFailure as error:
+            self._forget_temporary_folder()
+            raise Unreachable(_short(error.message)) from None
+        except AnsibleError as error:  # such as a missing password for become
+            raise CommandFailed(_short(error.message)) from None
+        finally:
+            self._task.environment = given
+        self._facts = result.get("ansible_facts", {})  # the Python that Ansible has discovered
+        if "answer" not in result:
+            output = result.get("module_stderr") or result.get("module_stdout") or ""
+            raise CommandFailed(_short(f"{result.get('msg', '')} {output[-_LONGEST_REASON // 2 :]}"))
+        return str(result["answer"])
+
+    def _forget_temporary_folder(self) -> None:
+        """Try to remove it now. After the task, a lost connection would replace the result with an error."""
+        with suppress(AnsibleError):
+            self.cleanup()  # type: ignore[no-untyped-call]
+        self._connection._shell.tmpdir = None
+
+    def _decrypt(self, data: bytes) -> bytes:
+        vault = self._loader._vault
+        if not vault.secrets:
+            raise Denied("this run has no vault password")
+        try:
+            return bytes(vault.decrypt(data))
+        except (AnsibleError, ValueError):
+            raise Denied("no vault password of this run opens it, or it is damaged") from None
+
+
+def _is_shipped(folder: str) -> bool:
+    return any(Path(folder).resolve().is_relative_to(Path(ROOT).resolve() / part) for part in ("playbooks", "roles"))
+
+
+def _variable_of(variables: dict[str, Any], host: str, name: str) -> Any:
+    hosts = variables.get("hostvars", {})
+    return untagged(hosts[host].get(name)) if host in hosts else None
+
+
+def _short(text: str) -> str:
+    return " ".join(text.split())[:_LONGEST_REASON]

@@ -1,0 +1,181 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""certificate_expiry_info and certificates.yml for managed hosts, through a real sshd on loopback."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from ansible.parsing.vault import VaultLib, VaultSecret
+from support import pki, sshd
+from support.pki import DAY
+from support.tls_zoo import Zoo, context, tls
+from support.tree import CHECKOUT, load_yaml
+
+pytestmark = pytest.mark.slow
+MODULE = "slipway.platform.certificate_expiry_info"
+TODAY = datetime.now(UTC).replace(microsecond=0)
+GOOD = pki.issue("good", begins=TODAY - DAY, ends=TODAY + 89 * DAY)
+ENDED = pki.issue("ended", begins=TODAY - 90 * DAY, ends=TODAY - DAY)
+HERE = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+
+
+@dataclass(frozen=True)
+class Fleet:
+    """``$TLS`` is ``folder`` on the hosts. It has the folders web1, with an expired certificate, and web2."""
+
+    folder: Path
+    server: sshd.Server
+    closed: int
+
+    def run(self, hosts: dict[str, Any], plays: list[Any], *arguments: str) -> tuple[int, str]:
+        """Start Ansible here, because ``ansible_playbook`` gives all hosts the controller's Python."""
+        (self.folder / "hosts.yml").write_text(json.dumps({"all": {"hosts": hosts}}))
+        (self.folder / "play.yml").write_text(yaml.safe_dump(plays, sort_keys=False))
+        done = subprocess.run(
+            [f"{sys.prefix}/bin/ansible-playbook", "-i", "hosts.yml", "play.yml", *arguments],
+            cwd=self.folder,
+            env={
+                "PATH": os.environ["PATH"],
+                "HOME": str(self.server.folder),
+                "LANG": "C.UTF-8",
+                "ANSIBLE_CONFIG": str(CHECKOUT / "ansible.cfg"),
+            },
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=300,
+            check=False,
+        )
+        return done.returncode, done.stdout + done.stderr
+
+    def results(self, hosts: dict[str, Any], tasks: dict[str, Any], *arguments: str) -> tuple[Any, str]:
+        """Run each task for all hosts. Return their results by host and task, and the output."""
+        steps = [{**task, "register": name} for name, task in tasks.items()]
+        values = ", ".join(f"'{name}': {name}" for name in tasks)
+        file = f"{self.folder}/{{{{ inventory_hostname }}}}.json"
+        saved = {"content": f"{{{{ {{{values}}} | to_json }}}}", "dest": file}
+        steps.append({"ansible.builtin.copy": saved, "delegate_to": "localhost", "check_mode": False})
+        play = {"hosts": "all", "gather_facts": False, "tasks": steps}
+        status, shown = self.run(hosts, [play], *arguments)
+        assert status == 0, shown
+        return {host: json.loads((self.folder / f"{host}.json").read_text()) for host in hosts}, shown
+
+
+@pytest.fixture
+def fleet() -> Iterator[Fleet]:
+    with tempfile.TemporaryDirectory(prefix="slipway-hosts-") as name, sshd.closed_port() as closed:
+        folder = Path(name)
+        folder.chmod(0o755)  # for the user of become
+        for host, made in (("web1", ENDED), ("web2", GOOD)):
+            (folder / host).mkdir(mode=0o700)
+            (folder / host / "site.pem").write_bytes(made.key_pem + made.pem)
+        with sshd.running(folder / "sshd", TLS=name) as server:
+            yield Fleet(folder, server, closed)
+
+
+def test_each_host_reads_its_own_files_and_none_is_lost(fleet: Fleet) -> None:
+    hosts = {
+        "web1": fleet.server.host(),
+        "web2": fleet.server.host(ansible_pipelining=False),
+        "dark": fleet.server.host(ansible_port=fleet.closed),
+        "bare": fleet.server.host(ansible_python_interpreter="/nowhere/python3"),
+    }
+    (fleet.folder / os.fsdecode(b"web2/{{ 6 * 7 }} $(id).pem")).write_bytes(GOOD.pem)
+    own = {"files": ["$TLS/{{ inventory_hostname }}/*"], "remote_src": True, "textfile": f"{fleet.folder}/shared.prom"}
+    together = {"registered": {"variable": "own"}, "textfile": f"{fleet.folder}/all.prom", "show": True}
+    tasks = {
+        "own": {MODULE: own, "environment": {"PASSWORD": "{{ 'invented' | reverse }}"}},
+        "unsaid": {MODULE: {"files": [f"{fleet.folder}/web2/site.pem"]}},
+        "together": {MODULE: together, "delegate_to": "localhost", "run_once": True},
+    }
+    results, shown = fleet.results(hosts, tasks, "-vvv")
+    rows = {row["name"].replace(str(fleet.folder), ""): row for row in results["web1"]["together"]["certificates"]}
+    assert {name: row["codes"] for name, row in rows.items()} == {
+        "web1:/web1/site.pem": ["expired"],
+        "web2:/web2/site.pem": [],
+        "web2:/web2/{{ 6 * 7 }} $(id).pem": [],
+        "dark:$TLS/dark/*": ["unreachable"],
+        "bare:$TLS/bare/*": ["unreadable"],
+    }
+    assert "Connection refused" in rows["dark:$TLS/dark/*"]["reasons"][0]
+    assert rows["web2:/web2/site.pem"]["facts"] == {"private_key": "fits"}
+    assert {result["unsaid"]["verdict"] for result in results.values()} == {"unknown"}
+    assert (fleet.folder / "shared.prom").read_text() == (fleet.folder / "all.prom").read_text()
+    assert "several hosts write" in shown
+    assert shown.count("5 checked: 1 expired, 2 unknown, 2 ok") == 1
+    assert not [text for text in ("detnevni", GOOD.key_pem.decode().splitlines()[1]) if text in shown]
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="su asks other users for a password")
+def test_become_and_delegation_hold_also_in_check_mode(fleet: Fleet) -> None:
+    hosts = {"web1": fleet.server.host(ansible_python_interpreter="/usr/bin/python3", ansible_remote_tmp="/tmp")}
+    read = {MODULE: {"files": ["$TLS/web1/*"], "remote_src": True, "report": f"{fleet.folder}/report.json"}}
+    nobody = {"become": True, "become_method": "su", "become_user": "nobody", "become_flags": "-m -s /bin/sh"}
+    tasks = {"as_root": read, "as_nobody": read | nobody, "elsewhere": read | {"delegate_to": "localhost"}}
+    results, _ = fleet.results(hosts, tasks, "--check")
+    reasons = {name: result["certificates"][0]["reasons"][0] for name, result in results["web1"].items()}
+    assert "expired" in reasons["as_root"]
+    assert reasons["as_nobody"] == "this folder can't be read: Permission denied"
+    assert reasons["elsewhere"] == "there is no such file"
+    assert not (fleet.folder / "report.json").exists()
+
+
+def test_the_vault_opens_files_of_the_controller_and_of_hosts(fleet: Fleet) -> None:
+    for name in ("right", "other"):
+        (fleet.folder / f"web2/{name}.vault").write_bytes(VaultLib().encrypt(ENDED.pem, VaultSecret(name.encode())))
+    (fleet.folder / "phrase").write_text("right")
+    tasks = {
+        "here": {MODULE: {"files": [f"{fleet.folder}/web2/*.vault"], "remote_src": False}},
+        "there": {MODULE: {"files": ["$TLS/web2/*.vault"], "remote_src": True}},
+    }
+    host = fleet.server.host(ansible_python_interpreter="{{ ansible_playbook_python }}")  # as in Slipway's inventories
+    results, shown = fleet.results({"web2": host}, tasks, "--vault-password-file", "phrase")
+    assert results["web2"]["there"]["ansible_facts"]["discovered_interpreter_python"] != sys.executable
+    for result in results["web2"].values():
+        assert [row["codes"] for row in result["certificates"]] == [["expired"], ["password_needed"]]
+    assert "WARNING" not in shown
+
+
+def test_the_playbook_has_one_table_for_servers_and_endpoints(fleet: Fleet) -> None:
+    zoo, state = Zoo(fleet.server.folder), fleet.folder / "prod"
+    served = zoo.leaf("shop.test", begins=TODAY - DAY, ends=TODAY + 89 * DAY)
+    zoo.add("shop", tls(context(zoo.file(served, zoo.intermediate))))
+    (state / "tls").mkdir(parents=True)
+    (state / "tls/own.crt").write_bytes(GOOD.pem)
+    endpoint = {"host": "127.0.0.1", "port": zoo.ports["shop"], "server_name": "shop.test", "verify": False}
+    settings = {"slipway_environment": "prod", "slipway_state_dir": str(state), "certificates_endpoints": [endpoint]}
+    files = {"certificates_host_files": ["$TLS/web2/*"]}
+    hosts = {
+        "localhost": HERE | settings,
+        "web2": fleet.server.host(**files),
+        "dark": fleet.server.host(ansible_port=fleet.closed, **files),
+        "limited": fleet.server.host(**files),
+        "wrong": fleet.server.host(certificates_host_files=[{"pth": "/a"}]),
+        "other": fleet.server.host(ansible_port=fleet.closed),
+    }
+    plays = load_yaml(CHECKOUT / "playbooks/certificates.yml")
+    # Skip the first task, which takes the environment's lock and checks the builds; it has its own tests.
+    plays[-1] |= {"hosts": "localhost", "pre_tasks": plays[-1]["pre_tasks"][1:]}
+    plays[-1]["vars_files"] = [str(CHECKOUT / "playbooks" / name) for name in plays[-1]["vars_files"]]
+    with zoo.open():
+        status, shown = fleet.run(hosts, plays, "--limit", "!limited")
+    assert (status, shown.count("VERDICT")) == (3, 1), shown
+    rows = json.loads((state / "certificates/certificates.json").read_text())["certificates"]
+    assert {row["labels"].get("inventory_hostname", row["source"]): row["verdict"] for row in rows} == {
+        **dict.fromkeys(["web2", "endpoint", "own"], "ok"),
+        **dict.fromkeys(["dark", "limited", "wrong"], "unknown"),
+    }
+    metrics = (state / "certificates/certificates.prom").read_text()
+    assert metrics.count("\nslipway_certificate_verdict{") == len(rows)
