@@ -149,9 +149,8 @@ options:
     default: []
     suboptions:
       kubeconfig:
-        description: Path to the kubeconfig.
+        description: Path to the kubeconfig. The defaults are those of M(slipway.platform.k8s_apply), such as C(~/.kube/config).
         type: path
-        required: true
       context:
         description: Context in the kubeconfig. If empty, the current context.
         type: str

@@ -42,6 +42,8 @@ def applied(spec: Mapping[str, Any], params: dict[str, Any], task: Any, loader: 
         plain = files.within(spec, {name: value for name, value in params.items() if name not in aliases}, "")
         if "api_key" in spec:
             plain = _with_kubeconfig(plain, files)
+        if "kubeconfig" in spec.get("kubernetes", {}).get("options", ()) and plain["kubernetes"]:
+            plain["kubernetes"] = [_with_default_kubeconfig(source, files) for source in plain["kubernetes"]]
         if "secret_key" in spec:
             stack.enter_context(variables.applied([_aws_variables(plain)]))
             plain = {name: value for name, value in plain.items() if name not in _OF_AWS} | _aws_defaults(plain)
@@ -114,6 +116,14 @@ def _with_kubeconfig(params: Mapping[str, Any], files: _Files) -> dict[str, Any]
     chosen = named.kubeconfig({**params, "kubeconfig": given}, os.environ)
     path = files.decrypted(str(chosen), "kubeconfig") if isinstance(chosen, Path) else files.written(chosen)
     return {name: value for name, value in params.items() if name not in named.OPTIONS} | {"kubeconfig": path}
+
+
+def _with_default_kubeconfig(source: Mapping[str, Any], files: _Files) -> Mapping[str, Any]:
+    """For a module that reads several clusters, each with its own context."""
+    if source["kubeconfig"]:
+        return source
+    chosen = _with_kubeconfig({"kubeconfig": None, "context": source["context"]}, files)
+    return {**source, **chosen, "context": ""}
 
 
 def _aws_variables(params: Mapping[str, Any]) -> dict[str, str]:

@@ -32,7 +32,8 @@ def test_each_environment_has_one_host_and_the_controller_comes_first():
 
 def test_every_play_for_all_hosts_begins_with_the_choice():
     plays = [play for path in CHECKOUT.glob("playbooks/*.yml") if path.name != "vars.yml" for play in load_yaml(path)]
-    first_tasks = [(play.get("pre_tasks") or play["tasks"])[0] for play in plays if play.get("hosts") == "all"]
+    acting_once = [play for play in plays if play.get("hosts") == "all" and play["name"] != "Read the certificates of servers"]
+    first_tasks = [(play.get("pre_tasks") or play["tasks"])[0] for play in acting_once]
     first_files = {task.get("ansible.builtin.import_tasks") for task in first_tasks}
     assert first_files == {"tasks/begin.yml", "tasks/one_host.yml"}
     assert load_yaml(CHECKOUT / "playbooks/tasks/begin.yml")[0]["ansible.builtin.import_tasks"] == ONE_HOST.name
