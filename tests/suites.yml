@@ -116,7 +116,7 @@ suites:
       - tests/unit/module_utils/_clients/x509
       - tests/unit/module_utils/_infra/certificates
       - tests/unit/test_certificates_*.py
-    cost: 112 # measured
+    cost: 140 # measured
   unit-promotion:
     slow:
       - benchmarks/promotion

@@ -31,6 +31,7 @@ TESTS = (
     "tests/unit/plugin_utils/test_keywords.py",
     "tests/unit/plugin_utils/test_numbers.py",
     "tests/unit/plugin_utils/test_shown.py",
+    "tests/unit/test_certificates_hosts.py",  # runs a module on hosts, and opens the vault
     "tests/unit/test_reading_verbs.py",  # runs whole playbooks against an API server and a registry
 )
 

@@ -31,6 +31,7 @@ WITHOUT_ENVIRONMENT = {
     "Build the ordered images",
     "Add dev, stage, prod and the pipelines",
     "Finish the failover",
+    "Read the certificates of servers",
 }
 KEEP_NO_RESULT = {"render", "rollout", "teardown"}
 """Their roles leave no result that a later run could use."""

@@ -50,7 +50,7 @@ _VARIABLES: Variables = {
     "certificates_files": ("Further files of the controller.", {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"}),
     "certificates_host_files": (
         "Files to check on each host that has this variable, through its connection. Set it for a group of servers.",
-        {"elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"},
+        {"type": "list", "elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"},
     ),
     "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "certificate_expiry_info.kubernetes"}),
     "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "certificate_expiry_info.cluster"}),

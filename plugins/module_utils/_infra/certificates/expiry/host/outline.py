@@ -3,7 +3,7 @@
 """Reduce a kubeconfig to its structure, names and certificates before it leaves its host. Pure.
 
 The host has no parser for YAML. So all punctuation of YAML and JSON stays, and every word is replaced, unless it is a
-known key or the value of a public one.
+known key, a name or a path. Embedded files are reduced to their public parts.
 """
 
 from __future__ import annotations
@@ -13,14 +13,17 @@ import re
 from typing import NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import utf_8
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pem
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import public
 
 _PATHS = ("certificate-authority", "client-certificate", "client-key")
-_PUBLIC = ("name", "certificate-authority-data", "client-certificate-data", *_PATHS)
-_PRIVATE_KEY = "client-key-data"
+_NAMES = ("name", *_PATHS)
+_DATA = ("certificate-authority-data", "client-certificate-data", "client-key-data")  # each may have a private key
 _OF_THE_TOP = ("apiVersion", "kind", "clusters", "users", "contexts", "current-context", "preferences", "extensions")
-_KEYS = (*_OF_THE_TOP, "cluster", "user", _PRIVATE_KEY, *_PUBLIC)
+_KEYS = (*_OF_THE_TOP, "cluster", "user", *_DATA, *_NAMES)
 _LISTS = re.compile(rb"""(?:clusters|users)["']?\s*:""")
+_ENTRY = re.compile(rb"""(?:cluster|user)["']?\s*:""")
+_LONGEST_NAME, _SHORTEST_KEY = 255, 48  # characters
 _TOKEN = re.compile(
     r"""(?P<comment>(?<!\S)\#[^\n]*)
     | (?P<syntax>(?<!\S)(?:---|-|[|>][-+]?|null|[&*]id\d+)(?=[\s,}]|\Z) | (?<=["']):)
@@ -39,19 +42,25 @@ class Outline(NamedTuple):
 def of(data: bytes) -> Outline | None:
     """Return the outline; None if this can't be a kubeconfig."""
     data = utf_8(data, "replace")
-    if not _LISTS.search(data):
+    if not (_LISTS.search(data) and _ENTRY.search(data)):
         return None
     pieces, values = _split(data.decode(errors="replace"))
     paths = []
     for key, places in values:
         written = " ".join(pieces[place] for place in places).strip("\"'")
-        if key in _PATHS:
-            paths.append(written)
-        if key not in _PUBLIC:
-            for place in places:
-                pieces[place] = ""
-            pieces[places[0]] = _without_key(written) if key == _PRIVATE_KEY else "x"
+        if key in _NAMES and _is_name(written):
+            paths += [written] if key in _PATHS else []
+            continue
+        for place in places:
+            pieces[place] = ""
+        pieces[places[0]] = _without_key(written) if key in _DATA else "x"
     return Outline("".join(pieces).encode(), paths)
+
+
+def _is_name(written: str) -> bool:
+    """People also paste a key where its path belongs."""
+    is_encoded = len(written) >= _SHORTEST_KEY and pem.from_base64(written.encode())
+    return len(written) <= _LONGEST_NAME and "-----" not in written and not is_encoded
 
 
 def _split(text: str) -> tuple[list[str], list[tuple[str, list[int]]]]:
@@ -76,7 +85,7 @@ def _split(text: str) -> tuple[list[str], list[tuple[str, list[int]]]]:
 
 def _without_key(written: str) -> str:
     try:
-        key = base64.b64decode("".join(written.replace("\\n", "").split()), validate=True)
+        content = base64.b64decode("".join(written.replace("\\n", "").split()), validate=True)
     except ValueError:
         return "x"
-    return base64.b64encode(public.of(key)).decode() or '""'
+    return base64.b64encode(public.of(content)).decode() or '""'

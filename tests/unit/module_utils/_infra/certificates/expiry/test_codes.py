@@ -137,7 +137,7 @@ OF_AWS = {"renewal_failed", "not_renewable", "incomplete"}
 
 
 def test_each_documented_code_has_an_input() -> None:
-    lists = [text for text in documentation("certificate_expiry_info")["description"] if text.startswith("Codes of ")]
+    lists = [text for text in documentation("certificate_expiry_info")["notes"] if text.startswith("Codes of ")]
     documented = set(re.findall(r"C\((\w+)\)", " ".join(lists)))
     assert documented == set(CODES) == {*SERVED, *OTHERS, *OF_KUBERNETES, *OF_AWS, "unresolved"}
 

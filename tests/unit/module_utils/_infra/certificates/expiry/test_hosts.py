@@ -87,7 +87,8 @@ def kubeconfig(leaf: Issued, key: bytes, chance: random.Random) -> bytes:
     def text(data: bytes) -> str:
         return (chance.choice([base64.b64encode, base64.encodebytes])(data)).decode()
 
-    user = {"client-certificate-data": text(leaf.pem), "client-key-data": text(key), "token": TOKEN}
+    bundle = chance.choice([leaf.pem, leaf.pem + key])
+    user = {"client-certificate-data": text(bundle), "client-key-data": text(key), "token": TOKEN}
     plugin = {"exec": {"args": ["--secret", TOKEN], "env": [{"name": "A", "value": f"it's: {TOKEN}"}]}}
     cluster = {"server": f"https://a:{TOKEN}@api.test:6443", "certificate-authority-data": text(CA.pem)}
     whole = {
@@ -157,6 +158,15 @@ def test_a_key_that_does_not_show_its_public_part_is_not_compared(form: PrivateF
     assert (row["verdict"], row["facts"]) == ("ok", {"private_key": "not compared"})
     assert not host.has_sent(TOKEN.encode())
     assert not host.has_sent(base64.b64decode(key.splitlines()[-2])[-12:])
+
+
+@pytest.mark.parametrize("write", [bytes, base64.b64encode])
+def test_a_key_in_the_place_of_its_path_stays(write: Callable[[bytes], bytes], tmp_path: Path) -> None:
+    host, key = Host(), pki.issue("ed", CA, key=ed25519.Ed25519PrivateKey.generate()).key_pem
+    user = {"client-certificate-data": base64.b64encode(CA.pem).decode(), "client-key": write(key).decode()}
+    (tmp_path / "config").write_text(json.dumps({"users": [{"name": "ada", "user": user}]}))
+    assert [row["facts"] for row in host.look(f"{tmp_path}/config")] == [{"private_key": "not compared"}]
+    assert not host.has_sent(key.splitlines()[1])
 
 
 def test_a_key_store_is_opened_with_the_password_of_its_host_and_is_masked(tmp_path: Path) -> None:
