@@ -13,4 +13,4 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 
 def started() -> Started:
     inventories = tuple(map(str, context.CLIARGS.get("inventory") or ()))
-    return Started(Path.cwd(), Path(__file__).parents[2], inventories, by_verb=VERBS in os.environ)
+    return Started(Path.cwd(), Path(__file__).parents[2], inventories, by_verb=bool(os.environ.get(VERBS)))

@@ -49,6 +49,7 @@ def ansible_playbook(
     command = [*through, str(Path(sys.prefix) / "bin/ansible-playbook"), *map(str, arguments), "-e", json.dumps(given)]
     kept = {key: value for key, value in os.environ.items() if not key.startswith(("AWS_", "ANSIBLE_"))}
     own = {"ANSIBLE_CONFIG": str(CHECKOUT / "ansible.cfg"), "ANSIBLE_FORCE_COLOR": "0"}
+    own["_SLIPWAY_VERBS"] = "1"  # as under make or in a pipeline; "" gives the advice for those who type ansible-playbook
     # Each run for EKS looks for its cluster. It must find neither the user's credentials nor those of the machine.
     own |= {"AWS_EC2_METADATA_DISABLED": "true", "AWS_SHARED_CREDENTIALS_FILE": os.devnull, "AWS_CONFIG_FILE": os.devnull}
     started = subprocess.Popen(

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Modules find and read files as Ansible's own do, and obey no_log."""
+"""Modules find and read files as Ansible's own do, obey no_log, and advise commands of Ansible."""
 
 from __future__ import annotations
 
@@ -36,3 +36,10 @@ def test_no_log_hides_a_table(tmp_path):
     task = {"slipway.platform.certificate_expiry_info": {"files": ["/not-there.pem"], "show": True}}
     assert "not-there.pem" in play(tmp_path, [task]).stdout
     assert "not-there.pem" not in play(tmp_path, [task | {"no_log": True}]).stdout
+
+
+def test_a_run_of_ansible_playbook_gets_advice_in_that_form(tmp_path):
+    place = {"slipway_state_dir": str(tmp_path / "state")}
+    done = ansible_playbook("playbooks/status.yml", "-i", "local", extra=place, environ={"_SLIPWAY_VERBS": ""})
+    assert "ansible-playbook site.yml -i " in " ".join(done.stdout.split()), done.stdout
+    assert "./slipway" not in done.stdout

@@ -53,7 +53,8 @@ class Project:
 
     def playbook(self, name, **variables):
         given = ["-e", json.dumps({key: {"__ansible_unsafe": value} for key, value in variables.items()})] if variables else []
-        return self.run("ansible-playbook", f"slipway.platform.{name}", "-i", f"inventories/{self.name}", *given)
+        command = ["ansible-playbook", f"slipway.platform.{name}", "-i", f"inventories/{self.name}", *given]
+        return self.run(*command, _SLIPWAY_VERBS="1")
 
 
 def same(verb, playbook):
