@@ -12,6 +12,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Problem, Row, row_from_json, row_json
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.options import Registered
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import HOST_LABEL, Place
@@ -79,7 +80,7 @@ def sharing(report: Path, rows: Sequence[Row], place: Place) -> Iterator[list[Ro
         fcntl.flock(lock, fcntl.LOCK_EX)
         own.write_text(json.dumps([row_json(row) for row in rows]))
         files = sorted(set(folder.glob("*.json")) - {own})
-        yield joined(rows, (row_from_json(written) for file in files for written in json.loads(file.read_text())))
+        yield joined(rows, (row_from_json(written) for file in files for written in read_json_file(file, KEPT)))
 
 
 def _digest(text: str) -> str:

@@ -11,7 +11,7 @@ from hashlib import shake_256
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.host import kubelet_files, outline, public
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.sources import paths
 
@@ -28,8 +28,8 @@ def packed(parts: Sequence[Mapping[str, str]], mask: str) -> str:
 
 
 def unpacked(text: str, mask: str) -> dict[str, Any]:
-    """Return the answer of a host. Raise ``ValueError``."""
-    answer: dict[str, Any] = json.loads(_masked(base64.b64decode(text), mask))
+    """Return the answer of a host. Raise ``ValueError`` or ``Unreadable``."""
+    answer: dict[str, Any] = read_json(_masked(base64.b64decode(text), mask), "the answer of the host")
     return answer
 
 
