@@ -169,7 +169,8 @@ class CoreAction(ActionBase):
         fence.RUN.path = Path(constants.DEFAULT_LOCAL_TMP, "lease.json")  # type: ignore[attr-defined]
         fence.RUN.check(writes=False)
         modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
-        habits = _habits.applied(self.argument_spec, checked.validated_parameters, self._task, self._loader)
+        search_path = variables.get("ansible_search_path", ())
+        habits = _habits.applied(self.argument_spec, checked.validated_parameters, search_path, self._loader)
         progress = _hide if getattr(self._task, "no_log", False) else _show
         with _turns.taken(self._task, variables), habits as params:
             result = to_json(self.work(params, self._task.check_mode, progress))

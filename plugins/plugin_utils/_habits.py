@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
@@ -34,10 +34,15 @@ _OF_AWS = {
 
 
 @contextmanager
-def applied(spec: Mapping[str, Any], params: dict[str, Any], task: Any, loader: Any) -> Iterator[dict[str, Any]]:
+def applied(
+    spec: Mapping[str, Any],
+    params: dict[str, Any],
+    search_path: Sequence[str],
+    loader: Any,
+) -> Iterator[dict[str, Any]]:
     """Yield the options for the core. Files that are made for it are private, and go afterwards."""
     with ExitStack() as stack:
-        files = _Files(task, loader, stack)
+        files = _Files(search_path, loader, stack)
         aliases = {alias for option in spec.values() for alias in option.get("aliases", ())}
         plain = files.within(spec, {name: value for name, value in params.items() if name not in aliases}, "")
         if "api_key" in spec:
@@ -51,8 +56,8 @@ def applied(spec: Mapping[str, Any], params: dict[str, Any], task: Any, loader: 
 
 
 class _Files:
-    def __init__(self, task: Any, loader: Any, stack: ExitStack) -> None:
-        self._task, self._loader, self._stack = task, loader, stack
+    def __init__(self, search_path: Sequence[str], loader: Any, stack: ExitStack) -> None:
+        self._search_path, self._loader, self._stack = search_path, loader, stack
 
     def within(self, spec: Mapping[str, Any], params: Mapping[str, Any], above: str) -> dict[str, Any]:
         return {name: self._of(spec.get(name, {}), value, above + name) for name, value in params.items()}
@@ -72,7 +77,7 @@ class _Files:
         """Prefer the working folder, as earlier releases did. A file that is nowhere stays there, too."""
         if Path(path).is_absolute() or os.path.lexists(path):
             return path
-        folders = [Path(folder) for folder in (*self._task.get_search_path(), self._loader.get_basedir())]
+        folders = [Path(folder) for folder in self._search_path]
         shipped = [Path(ROOT).resolve() / part for part in ("playbooks", "roles")]
         own = [folder for folder in folders if not any(map(folder.resolve().is_relative_to, shipped))]
         places = (folder / below / path for folder in own for below in ("", "files"))
