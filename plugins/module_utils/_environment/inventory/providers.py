@@ -52,7 +52,7 @@ _NEEDS: Mapping[str, Choices] = {
     r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data|name|snapshot)": {"postgres_provider": ("rds",)},
     **{variable: {"secrets_provider": (name,)} for name, variable in secrets.VARIABLES.items()},
     r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": _OPERATOR,
-    r"ingress_(aws|balancers)": {"ingress_provider": ("aws",)},
+    r"ingress_(aws|balancers|cidrs|tags_allowed)": {"ingress_provider": ("aws",)},
     r"ingress_gateway": {"ingress_provider": ("existing",)},
     r"ingress_https?_port": {**_TRAEFIK, "cluster_provider": ("kind",)},
     r"ingress_(\w+_node_port|replicas|topology_key|gateway_api|scrape_namespaces|trace_ratio|issuer|acme|certificate_\w+|rate_\w+|body_limit|read_timeout"
