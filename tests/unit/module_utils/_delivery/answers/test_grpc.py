@@ -27,8 +27,8 @@ def server(health):
         made = grpc.server(pool)
         if health is not None:
             check = grpc.unary_unary_rpc_method_handler(lambda _request, _context: health)
-            health = grpc.method_handlers_generic_handler("grpc.health.v1.Health", {"Check": check})
-            made.add_generic_rpc_handlers([health])
+            handler = grpc.method_handlers_generic_handler("grpc.health.v1.Health", {"Check": check})
+            made.add_generic_rpc_handlers([handler])
         port = made.add_insecure_port("127.0.0.1:0")
         made.start()
         yield port

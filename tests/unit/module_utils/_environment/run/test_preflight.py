@@ -14,10 +14,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.kerne
 from support.tree import CHECKOUT
 
 
+def _is_absent(program, facts):
+    return Path(program).name in facts.get("missing", ()) or program in facts.get("in_sbin", ())
+
+
 def machine(**facts: Any) -> Machine:
     return Machine(
         uid=facts.get("uid", 0),
-        which=lambda program: None if program in facts.get("missing", ()) else f"/usr/bin/{program}",
+        which=lambda program: None if _is_absent(program, facts) else program,
         listener=facts.get("listeners", {}).get,
         free_disk=lambda path: facts.get("free_disk", 100 * GIB),
         available_memory=facts.get("available_memory", 16 * GIB),
@@ -52,6 +56,8 @@ OWN = Listener(43, "conmon", "/usr/bin/conmon -n slipway-local-registry --exit-d
         (Request("local", started("local"), root=True), {"uid": 1000}, "run it again as root"),
         (Request("local", started("local"), programs={"podman": "podman", "runc": "runc"}), {"missing": {"runc"}}, "apt-get install --no-remove runc"),
         (Request("local", started("local"), programs={"runc": "runc"}), {"missing": {"runc", "apt-get"}}, "their packages in Debian are: runc"),
+        (Request("local", started("local"), programs={"runc": "runc"}), {"in_sbin": {"runc"}}, "PATH lacks /usr/sbin"),
+        (Request("local", started("local"), packages={"no_such": "no-such"}), {}, "packages are missing: no-such"),
         (Request("local", started("local"), programs={"mmdebstrap": "mmdebstrap"}), {"without_debian": "this system has no apt"}, "has no apt"),
         (
             Request("local", started("local"), ports={8443: "ingress_https_port"}),
