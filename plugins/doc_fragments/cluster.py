@@ -14,7 +14,7 @@ options:
         check mode before a first run also takes a file that does not exist yet.
       - Without it, the variables C(K8S_AUTH_KUBECONFIG), C(K8S_AUTH_HOST) and so on fill the options of the cluster.
         Then C(KUBECONFIG) counts, then C(~/.kube/config), and then the account of the pod in which Ansible runs.
-    type: raw
+    type: path
   context: {description: Context of the kubeconfig. The default is its current one., type: str}
   host: {description: "URL of the API server, in place of the kubeconfig's.", type: str}
   api_key: {description: Token for the API server., type: str}

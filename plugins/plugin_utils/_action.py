@@ -170,7 +170,8 @@ class CoreAction(ActionBase):
         fence.RUN.check(writes=False)
         modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
         search_path = variables.get("ansible_search_path", ())
-        habits = _habits.applied(self.argument_spec, checked.validated_parameters, search_path, self._loader)
+        options = checked.validated_parameters | _habits.kubeconfig_content(self.argument_spec, self._task.args)
+        habits = _habits.applied(self.argument_spec, options, search_path, self._loader)
         progress = _hide if getattr(self._task, "no_log", False) else _show
         with _turns.taken(self._task, variables), habits as params:
             result = to_json(self.work(params, self._task.check_mode, progress))

@@ -55,6 +55,12 @@ def applied(
         yield plain
 
 
+def kubeconfig_content(spec: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the option ``kubeconfig`` if it is a dictionary, which the validation of a path turns into a text."""
+    given = arguments.get("kubeconfig")
+    return {"kubeconfig": given} if "api_key" in spec and isinstance(given, Mapping) else {}
+
+
 class _Files:
     def __init__(self, search_path: Sequence[str], loader: Any, stack: ExitStack) -> None:
         self._search_path, self._loader, self._stack = search_path, loader, stack
@@ -70,6 +76,8 @@ class _Files:
             return [self._of(option, element, name) for element in value]
         if not is_path:
             return self.within(option["options"], value, f"{name}.")
+        if isinstance(value, Mapping):  # the content of a kubeconfig
+            return value
         path = value if name in _NOT_FROM_THE_PLAYBOOK else self.located(value)
         return self.decrypted(path, name) if name.endswith(_ONLY_READ) and not name.startswith(_KEPT) else path
 
@@ -117,7 +125,7 @@ def _is_encrypted(path: Path) -> bool:
 def _with_kubeconfig(params: Mapping[str, Any], files: _Files) -> dict[str, Any]:
     given = params["kubeconfig"]
     if given and isinstance(given, str):
-        given = files.decrypted(files.located(os.path.expandvars(os.path.expanduser(given))), "kubeconfig")  # noqa: PTH111 - keeps the text
+        given = files.decrypted(given, "kubeconfig")
     chosen = named.kubeconfig({**params, "kubeconfig": given}, os.environ)
     path = files.decrypted(str(chosen), "kubeconfig") if isinstance(chosen, Path) else files.written(chosen)
     return {name: value for name, value in params.items() if name not in named.OPTIONS} | {"kubeconfig": path}

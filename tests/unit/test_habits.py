@@ -7,6 +7,7 @@ from __future__ import annotations
 import json
 
 import pytest
+import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from support import kube_api
 from support.playbooks import ansible_playbook
@@ -29,6 +30,14 @@ def test_an_encrypted_kubeconfig_beside_the_playbook_names_the_cluster(tmp_path)
         refused = play(tmp_path, tasks)
         done = play(tmp_path, tasks, "--vault-password-file", str(tmp_path / "phrase"))
     assert "cluster is encrypted by ansible-vault" in refused.stdout
+    assert done.returncode == 0, done.stdout
+
+
+def test_a_dictionary_names_the_cluster(tmp_path):
+    with kube_api.running() as api:
+        content = yaml.safe_load(api.kubeconfig(tmp_path).read_text())
+        options = {"kubeconfig": content, "name": "shop", "namespace": "shop"}
+        done = play(tmp_path, [{"slipway.platform.release_info": options}])
     assert done.returncode == 0, done.stdout
 
 
