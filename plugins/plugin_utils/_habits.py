@@ -61,6 +61,13 @@ def kubeconfig_content(spec: Mapping[str, Any], arguments: Mapping[str, Any]) ->
     return {"kubeconfig": given} if "api_key" in spec and isinstance(given, Mapping) else {}
 
 
+def search_folders(search_path: Sequence[str]) -> list[str]:
+    """Return the folders from which a relative path counts: those of the user's roles and playbooks, not Slipway's."""
+    shipped = [Path(ROOT).resolve() / part for part in ("playbooks", "roles")]
+    own = [folder for folder in search_path if not any(map(Path(folder).resolve().is_relative_to, shipped))]
+    return [str(Path(folder, below)) for folder in own for below in ("", "files")]
+
+
 class _Files:
     def __init__(self, search_path: Sequence[str], loader: Any, stack: ExitStack) -> None:
         self._search_path, self._loader, self._stack = search_path, loader, stack
@@ -85,10 +92,7 @@ class _Files:
         """Prefer the working folder, as earlier releases did. A file that is nowhere stays there, too."""
         if Path(path).is_absolute() or os.path.lexists(path):
             return path
-        folders = [Path(folder) for folder in self._search_path]
-        shipped = [Path(ROOT).resolve() / part for part in ("playbooks", "roles")]
-        own = [folder for folder in folders if not any(map(folder.resolve().is_relative_to, shipped))]
-        places = (folder / below / path for folder in own for below in ("", "files"))
+        places = (Path(folder, path) for folder in search_folders(self._search_path))
         return next((str(place) for place in places if os.path.lexists(place)), path)
 
     def decrypted(self, path: str, name: str) -> str:

@@ -12,10 +12,9 @@ from typing import Any
 from ansible import constants
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.place import Place
-from ansible_collections.slipway.platform.plugins.plugin_utils import _keywords
+from ansible_collections.slipway.platform.plugins.plugin_utils import _habits, _keywords
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction, untagged
 
 _MODULE = "slipway.platform.certificate_expiry_info"
@@ -42,12 +41,11 @@ class VisitingAction(CoreAction):
 
     def place(self) -> Place:
         host = str(self._variables.get("inventory_hostname", ""))
-        searched = [str(folder) for folder in self._variables.get("ansible_search_path", ()) if not _is_shipped(folder)]
         return Place(
             host="" if host in constants.LOCALHOST else host,
             target=self._target(),
             is_remote=self._is_remote(),
-            folders=[place for folder in searched for place in (folder, f"{folder}/files")],
+            folders=_habits.search_folders(self._variables.get("ansible_search_path", ())),
             play_hosts=untagged(self._variables.get("ansible_play_hosts_all", [])),
             run_folder=Path(constants.DEFAULT_LOCAL_TMP) if host else None,  # type: ignore[attr-defined]
             visit=self._visit,
@@ -97,10 +95,6 @@ class VisitingAction(CoreAction):
             return bytes(vault.decrypt(data))
         except (AnsibleError, ValueError):
             raise Denied("no vault password of this run opens it, or it is damaged") from None
-
-
-def _is_shipped(folder: str) -> bool:
-    return any(Path(folder).resolve().is_relative_to(Path(ROOT).resolve() / part) for part in ("playbooks", "roles"))
 
 
 def _variable_of(variables: dict[str, Any], host: str, name: str) -> Any:
