@@ -176,7 +176,7 @@ def test_the_tunnel_opens_only_the_ports_of_the_call_graph(world):
     cluster = run.connect(world.kubeconfig)
     herald, address = Subject.of(cluster, "hello", "herald"), Subject.of(cluster, "hello", "hello").pods[0]["status"]["podIP"]
     peers = [network.Peer(str(port), address, port, "provided") for port in (8080, 9090)]
-    with tools.brought(cluster) as brought, closing(network.Control(cluster, brought)) as control:
+    with closing(tools.Tools(cluster)) as brought, closing(network.Control(cluster, brought)) as control:
         source = brought.beside(herald.pod).target
         bare, asked = (network.connect(cluster, source, peers, answers=answers) for answers in (False, True))
         assert [each["answer"] for each in bare] == ["connected"] * 2, "a bare connection proves nothing"

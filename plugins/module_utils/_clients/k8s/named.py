@@ -39,8 +39,6 @@ def kubeconfig(options: Mapping[str, Any], environ: Mapping[str, str]) -> Path |
         source = environ.get("K8S_AUTH_KUBECONFIG") or ({} if "host" in changes else _default(environ))
     if isinstance(source, Mapping):
         return _changed(deepcopy(dict(source)), changes)
-    if not isinstance(source, str):
-        raise InvalidInput("kubeconfig: write the path of a file, or its content as a dictionary")
     whole = _expanded(source)
     files = [whole] if whole.exists() else [_expanded(part) for part in source.split(os.pathsep) if part]
     if len(files) < 2 and not (changes and whole.is_file()):

@@ -13,8 +13,7 @@ import secrets
 import socket
 import threading
 from collections import defaultdict
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, NotFound, NotReady, SlipwayError
@@ -148,15 +147,6 @@ class Tools:
                 raise NotReady(f"the container with the tools can't start in {target.pod}: {cause}")
             return "running" in status["state"]
         return False
-
-
-@contextmanager
-def brought(cluster: Cluster, image: str = "", sees_processes: bool = False) -> Iterator[Tools]:
-    tools = Tools(cluster, image, sees_processes)
-    try:
-        yield tools
-    finally:
-        tools.close()
 
 
 def connect(cluster: Cluster, source: Target, host: str, port: int) -> socket.socket:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import partial
@@ -101,7 +101,7 @@ def cluster_of(client: Client) -> Cluster:
 def equipped(client: Client, namespace: str, gateway: Gateway, image: str, progress: Progress) -> Iterator[Asker]:
     """Yield an asker that may add BusyBox from this image to pods."""
     cluster = cluster_of(client)
-    with tools.brought(cluster, image) as brought:
+    with closing(tools.Tools(cluster, image)) as brought:
         yield Asker(cluster, namespace, gateway.ca_file, brought, Clock(client.clock, client.sleep), progress)
 
 

@@ -10,10 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import kinds, mesh
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, Kind, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, OPENSHIFT_ROUTE, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.primaries import CANARY
-
-_ROUTE = Kind("route.openshift.io", "v1", "Route", "routes", True)
 
 BEFORE_PODS = (
     kinds.CONFIG_MAP,
@@ -33,7 +31,7 @@ WITH_PODS = (
     BY_NAME["PodDisruptionBudget"],
     CANARY,
     Kind(CANARY.group, CANARY.version, "MetricTemplate", "metrictemplates", True),
-    _ROUTE,
+    OPENSHIFT_ROUTE,
 )
 """These wait until all Jobs have ended. Claims are among them: many volumes are only created when a pod asks."""
 WRITTEN = (*BEFORE_PODS, *WITH_PODS)
@@ -59,7 +57,7 @@ def objects(name: str, home: str, namespace: str) -> list[Object]:
         *_rules((kind for kind in WRITTEN if kind.kind in kinds.DATA_KINDS), _WRITE),
         *_rules(WATCHED, _READ),
         # OpenShift asks for these when a Route names its host, and when that changes.
-        {"apiGroups": [_ROUTE.group], "resources": [f"{_ROUTE.plural}/custom-host"], "verbs": ["create", "update"]},
+        {"apiGroups": [OPENSHIFT_ROUTE.group], "resources": [f"{OPENSHIFT_ROUTE.plural}/custom-host"], "verbs": ["create", "update"]},
     ]
     role = {"apiGroup": _ROLE.group, "kind": _ROLE.kind, "name": name}
     subject = {"kind": _ACCOUNT.kind, "name": name, "namespace": home}

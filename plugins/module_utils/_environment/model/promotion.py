@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.verdict import OF_THE_SERVICE
 
 Result = Mapping[str, Any]
 _KEYS = {"key_file", "kms_key", "transit_key"}
@@ -232,7 +233,7 @@ class Promotion:
     def evidence(self) -> dict[str, Any]:
         """Return the options of the verification after the release."""
         planned = [] if self._pulls else list(self.progress.plan["references"])
-        return verification.options(self.settings.environment, planned, [*verification.ALWAYS, *self.settings.checks])
+        return verification.options(self.settings.environment, planned, [*OF_THE_SERVICE, *self.settings.checks])
 
     def statements(self) -> list[dict[str, Any]]:
         """Return what the gates of the next environment ask for. An unknown verdict is not signed."""

@@ -93,7 +93,6 @@ class PromotionSettings:
             "plan_file": self.plan_file,
             "moving_tags": self.moving_tags,
             "environments": self.others,
-            "checks": self.checks,
             **self.access,
             "access": self.access,
             "registry": {"host": self.destination, **self.access},

@@ -14,8 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 
 Result = Mapping[str, Any]
-ALWAYS = ("answer", "uptime")
-"""The checks of the service itself, without which no verdict is signed."""
 
 
 def options(environment: Environment, services: Sequence[str], checks: Collection[str]) -> dict[str, Any]:
