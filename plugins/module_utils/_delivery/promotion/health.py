@@ -51,10 +51,15 @@ def crashes(pod: Mapping[str, Any], now: datetime) -> Iterator[Crash]:
                 yield Crash(own, text, last, is_past=True)
 
 
+def container_states(pod: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """Return the state of each container, without the init containers."""
+    statuses = (pod.get("status") or {}).get("containerStatuses") or ()
+    return [status.get("state") or {} for status in statuses]
+
+
 def seconds_up(pod: Mapping[str, Any], now: datetime) -> float | None:
     """Return for how long all containers of a pod have run; None if its node does not tell."""
-    states = [container.get("state") or {} for container in (pod.get("status") or {}).get("containerStatuses") or ()]
-    starts = [(state.get("running") or {}).get("startedAt") for state in states]
+    starts = [(state.get("running") or {}).get("startedAt") for state in container_states(pod)]
     if not starts or not all(starts):
         return None
     return max(0.0, (now - max(map(timestamps.parse, starts))).total_seconds())

@@ -100,13 +100,20 @@ def check(cluster: Cluster, subject: Subject, image: str) -> tuple[Judgement, di
         def shown() -> tuple[str, str]:
             return identity(tools.connect(cluster, plain_pod, address, mesh.TUNNEL), root)
 
-        cluster.wait(lambda: bool(shown()[0]) and (not ports or bool(answered(inside, ports))), POLICY_SECONDS, 1.0)
+        def policies_have_arrived() -> bool:
+            shown_name, _ = shown()
+            if not shown_name:
+                return False
+            return not ports or bool(answered(inside, ports))
+
+        cluster.wait(policies_have_arrived, POLICY_SECONDS, 1.0)
         name_in_certificate, error = shown()
         admitted, plain = answered(inside, ports), answered(plain_pod, ports)
         cluster.client.delete(mesh.AUTHORIZATION, subject.namespace, name)
         cluster.wait(lambda: not answered(inside, admitted), POLICY_SECONDS, 1.0)
         account = f"ns/{subject.namespace}/sa/{subject.service}"
-        seen = Seen(account, name_in_certificate, error, ports, exempt, admitted, plain, answered(inside, admitted))
+        without_policy = answered(inside, admitted)
+        seen = Seen(account, name_in_certificate, error, ports, exempt, admitted, plain, without_policy)
     return judge(seen), asdict(seen)
 
 

@@ -84,8 +84,8 @@ def _lacks_pods(workload: Object, pods: Sequence[Object]) -> bool:
 
 def _age(pod: Object, now: datetime, running_since: dict[str, float], clock: float) -> float:
     """Return for how long a pod has run. Our own clock counts, too, because the node's may be ahead."""
-    statuses = (pod.get("status") or {}).get("containerStatuses") or ()
-    if not statuses or not all("running" in (status.get("state") or {}) for status in statuses):
+    states = health.container_states(pod)
+    if not states or not all("running" in state for state in states):
         return 0.0
     watched_for = clock - running_since.setdefault(identity(pod), clock)
     return max(watched_for, health.seconds_up(pod, now) or 0.0)

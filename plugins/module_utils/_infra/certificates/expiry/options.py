@@ -209,7 +209,8 @@ def _file(written: Any, where: str) -> Mapping[str, Any]:
         raise InvalidInput(f"{where}.key_file: a key belongs to a single file, but {written['path']} is a pattern; list the keys in files instead")
     check_keys(written, known, where)
     for key in ("path", "key_file", "password_file"):
-        if not isinstance(written.get(key) or "", str) or "\0" in (written.get(key) or ""):
+        path = written.get(key) or ""
+        if not isinstance(path, str) or "\0" in path:
             raise InvalidInput(f"{where}.{key}: write a path as text, without null bytes")
     return written
 

@@ -57,7 +57,10 @@ def _of_block(label: str, content: bytes | None, encrypted: bool) -> bytes:
     if label in pem.KEYS:
         return _block(WITHHELD + label, b"" if content is None and encrypted else _public_key(content or b""))
     if label in (*pem.CERTIFICATES, *pem.PKCS7, "X509 CRL"):
-        return b"".join(_of_der(content or b"", label)) or _block(label, None if content is None else _BROKEN_DER)
+        if content is None:
+            return _block(label, None)
+        recognized = b"".join(_of_der(content, label))
+        return recognized or _block(label, _BROKEN_DER)
     return _block(label, b"")
 
 

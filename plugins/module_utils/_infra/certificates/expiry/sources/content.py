@@ -92,8 +92,10 @@ def parse(data: bytes, passwords: Passwords = none) -> Content:
 
 def meant(content: Content, name: str) -> bool:
     """Return whether a file or key that a pattern matched is a store: it has certificates, or its kind or name implies some."""
+    if content.chains or content.lists:
+        return True
     is_named_so = name.lower().removesuffix(".vault").endswith(_SUFFIXES)
-    return bool(content.chains or content.lists) or (not content.foreign and (bool(content.kind) or is_named_so))
+    return not content.foreign and (bool(content.kind) or is_named_so)
 
 
 def rows(content: Content, found: ObservedCertificate) -> Iterator[ObservedCertificate]:
