@@ -46,6 +46,14 @@ class Acm(Backend, AWSCertificateManagerResponse):
             shown = {key: value for key, value in shown.items() if key not in _NOT_YET}
         return ActionResult({"Certificate": shown})
 
+    def request_certificate(self) -> ActionResult:
+        """Date the certificate by the simulator's clock: by moto's whole real seconds, two may seem equally old."""
+        earlier_arns = set(self.acm_backend._certificates)
+        result: ActionResult = super().request_certificate()
+        for arn in self.acm_backend._certificates.keys() - earlier_arns:
+            self.acm_backend._certificates[arn].created_at = self.clock.now().replace(tzinfo=None)
+        return result
+
     def list_certificates(self) -> ActionResult:
         for bundle in self.acm_backend._certificates.values():
             self._validate(bundle)
