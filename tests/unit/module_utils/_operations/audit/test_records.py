@@ -38,7 +38,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.table import JUDGES, PROBES
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.snapshot import AuditContext, Snapshot
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import task
-from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import evidence, judge, run
+from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import evidence, judge, request
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.cloudwatch import CloudWatch
 from cryptography.hazmat.primitives.asymmetric import ec
 from support import kube_api, signing, tls
@@ -435,4 +435,4 @@ def test_without_an_inventory_no_judge_answers() -> None:
 
 
 def test_the_probes_are_checks_of_verify() -> None:
-    assert PROBES.keys() - set(run.CHECKS) == {"alert"}
+    assert PROBES.keys() - set(request.CHECKS) == {"alert"}
