@@ -36,14 +36,8 @@
           - tasks/tagged.yml: "{{ tag is defined and not ansible_check_mode }}"
       tags: always
 
-    # For --list-tasks: see tasks/listed.yml.
-    - name: Run the role registry
-      ansible.builtin.meta: noop
-      tags: registry
-
-    - name: Run the role image
-      ansible.builtin.meta: noop
-      tags: image
+    - name: Name the roles for --list-tasks
+      ansible.builtin.import_tasks: "{{ 'tasks/listed/build.yml' | slipway.platform.when_listed }}"
 
   post_tasks:
     - name: End the stage

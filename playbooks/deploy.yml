@@ -58,14 +58,8 @@
           ansible.builtin.import_tasks: tasks/end.yml
           tags: always
 
-    # For --list-tasks: see tasks/listed.yml.
-    - name: Run the role release
-      ansible.builtin.meta: noop
-      tags: release
-
-    - name: Run the role backup
-      ansible.builtin.meta: noop
-      tags: backup
+    - name: Name the roles for --list-tasks
+      ansible.builtin.import_tasks: "{{ 'tasks/listed/deploy.yml' | slipway.platform.when_listed }}"
 
   post_tasks:
     - name: Show how to reach the services

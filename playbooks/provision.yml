@@ -19,8 +19,8 @@
     - name: Ensure the cluster and its services
       ansible.builtin.import_tasks: tasks/provision.yml
 
-    - name: Name the roles
-      ansible.builtin.import_tasks: tasks/listed.yml
+    - name: Name the roles for --list-tasks
+      ansible.builtin.import_tasks: "{{ 'tasks/listed/provision.yml' | slipway.platform.when_listed }}"
 
   post_tasks:
     - name: End the stage

@@ -1,4 +1,4 @@
 ---
-# Stands for the steps of begin.yml and end.yml that a stage does not have. Ansible warns about an empty file.
+# Stands for an import that this run does not need. Ansible warns about an empty file.
 - name: Do nothing
   block: []

@@ -35,6 +35,8 @@ def brought_in(path: Path, task: dict, stage: str = "") -> list[Path]:
         return []
     if step := re.fullmatch(r"\{\{ '(\S+)' \| slipway\.platform\.in_stage\(slipway_stage\) \}\}", str(given)):
         return [path.parent / (in_stage(step[1], stage) if stage else step[1])]
+    if "slipway.platform.when_listed" in str(given):  # no run has these tasks
+        return []
     folder, variable, _ = (given if isinstance(given, str) else given["file"]).partition("{{")
     if not variable:
         return [path.parent / folder]

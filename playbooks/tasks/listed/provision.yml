@@ -1,6 +1,5 @@
 ---
-# For --list-tasks and --list-tags, which show nothing of included files. A tag on the task that includes the roles would
-# let --skip-tags skip them all.
+# Only listed, never run. A tag on the task that includes the roles would let --skip-tags skip them all.
 - {name: Run the role kind, ansible.builtin.meta: noop, tags: kind}
 - {name: Run the role eks, ansible.builtin.meta: noop, tags: eks}
 - {name: Run the role ingress, ansible.builtin.meta: noop, tags: ingress}
