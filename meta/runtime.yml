@@ -7,6 +7,7 @@ action_groups:
     - aws_account_info
     - aws_quota_info
     - aws_sweep
+    - certificate_expiry_info
     - cloudwatch_alarm
     - cloudwatch_dashboard
     - ecr_repository

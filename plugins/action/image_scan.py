@@ -3,4 +3,4 @@
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import task
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
-ActionModule = action(task.image_scan)
+ActionModule = action(task.image_scan, rules={"kubeconfig": {"only_if_named": True}})

@@ -8,10 +8,6 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
-  kubeconfig:
-    description: Path to the kubeconfig of the cluster. In check mode it may not exist yet.
-    type: path
-    required: true
   namespace:
     description: Namespace of the pod.
     type: str

@@ -8,10 +8,6 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
-  kubeconfig:
-    description: Kubeconfig of the cluster. It may be missing in check mode, which then reports everything as created.
-    type: path
-    required: true
   secrets:
     description: Secrets that the secret store must contain.
     type: list

@@ -110,11 +110,12 @@ options:
         type: dict
         suboptions:
           region:
-            description: Region for the API connection. Route 53 is global within an AWS partition.
+            description:
+              - Region for the API connection. Route 53 is global within an AWS partition.
+              - The default is C(AWS_REGION), C(AWS_DEFAULT_REGION), or that of the profile.
             type: str
-            required: true
           profile:
-            description: AWS configuration profile. Credentials are never passed as options; boto3 finds them.
+            description: AWS configuration profile. Without it or O(access_key), boto3 finds the credentials.
             type: str
             default: ""
           endpoint_url:
@@ -149,7 +150,10 @@ options:
     description: Timeout for each certificate, in seconds.
     type: int
     default: 300
-extends_documentation_fragment: [slipway.platform.controller]
+requirements:
+  - cryptography >= 46
+  - boto3 >= 1.40, for Route 53
+extends_documentation_fragment: [slipway.platform.aws.keys, slipway.platform.controller]
 attributes:
   check_mode:
     support: full

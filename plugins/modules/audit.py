@@ -15,14 +15,6 @@ description:
   - Missing rights give unknown. The module fails only for wrong input, or if the API server does not answer or does not know the user.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
-  context:
-    description: Context of the kubeconfig. Defaults to the current one.
-    type: str
-    default: ""
   namespaces:
     description:
       - Namespaces to judge. Defaults to all but the system's, such as C(kube-system); V(all) includes those.
@@ -64,7 +56,7 @@ attributes:
   diff_mode:
     support: none
     description: The module changes nothing.
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
 """
 
 EXAMPLES = r"""

@@ -40,6 +40,8 @@ attributes:
   diff_mode:
     support: none
     description: The attestation is printed.
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.signer, slipway.platform.controller]
 """
 

@@ -14,10 +14,6 @@ description:
   - If the cluster can't be asked, the module warns of that and does not fail.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   namespace:
     description: Namespace of the services. The module looks only there if it may not list the autoscalers of all namespaces.
     type: str
@@ -36,7 +32,7 @@ options:
     type: str
     choices: ["off", minimal, full]
     default: "off"
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

@@ -140,6 +140,8 @@ options:
     type: bool
     default: true
     version_added: 0.1.0
+requirements:
+  - Only ansible-core.
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

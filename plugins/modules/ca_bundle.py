@@ -22,6 +22,8 @@ options:
     description: Path to the file on the controller.
     type: path
     required: true
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

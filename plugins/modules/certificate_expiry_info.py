@@ -14,8 +14,7 @@ description:
     V(expired). The task fails only for invalid options; your playbook decides by RV(verdict).
 requirements:
   - On the controller, cryptography >= 46.
-  - For O(kubernetes) and O(cluster), C(pip install kubernetes); for O(aws), C(pip install boto3); for O(revocation) and
-    O(renewal_information), C(pip install urllib3).
+  - For O(kubernetes) and O(cluster), C(pip install kubernetes); for O(aws), C(pip install boto3).
   - With O(remote_src=true), only the Python that Ansible needs on the host. Windows is not supported.
 notes:
   - C(docs/operate/certificates.md) is the guide.
@@ -148,13 +147,20 @@ options:
     elements: dict
     default: []
     suboptions:
-      kubeconfig:
-        description: Path to the kubeconfig. The defaults are those of M(slipway.platform.k8s_apply), such as C(~/.kube/config).
-        type: path
-      context:
-        description: Context in the kubeconfig. If empty, the current context.
-        type: str
-        default: ""
+      <<: &named_cluster
+        kubeconfig:
+          description:
+            - Path of a kubeconfig, or several paths joined by colons.
+            - The defaults are those of M(slipway.platform.k8s_apply), such as C(~/.kube/config).
+          type: path
+        context: {description: "Context in the kubeconfig. If empty, the current context.", type: str, default: ""}
+        host: {description: "URL of the API server, in place of the kubeconfig's.", type: str}
+        api_key: {description: Token for the API server., type: str}
+        ca_cert: {description: File with the CA of the API server., type: path}
+        client_cert: {description: File with a client certificate., type: path}
+        client_key: {description: File with the key of the client certificate., type: path}
+        validate_certs: {description: Whether to verify the API server's certificate., type: bool}
+        proxy: {description: URL of a proxy for the API server., type: str}
       namespaces:
         description: Namespaces to check. If empty, all. A namespace without read access is reported as V(unknown).
         type: list
@@ -217,14 +223,7 @@ options:
     elements: dict
     default: []
     suboptions:
-      kubeconfig:
-        description: Path to the kubeconfig.
-        type: path
-        required: true
-      context:
-        description: Context in the kubeconfig. If empty, the current context.
-        type: str
-        default: ""
+      <<: *named_cluster
       nodes:
         description: >-
           Whether to connect to the nodes and check the certificates that they serve. Set this to V(false) if the controller cannot reach them, for example in
@@ -254,15 +253,14 @@ options:
     default: []
     suboptions:
       region:
-        description: AWS region.
+        description: AWS region. The default is O(region).
         type: str
-        required: true
       profile:
-        description: AWS configuration profile. If empty, the default credentials.
+        description: AWS configuration profile. The default is O(profile).
         type: str
         default: ""
       endpoint_url:
-        description: Alternative endpoint URL of the AWS API, for example that of a simulator.
+        description: Alternative endpoint URL of the AWS API. The default is O(endpoint_url).
         type: str
         default: ""
       services:
@@ -275,6 +273,31 @@ options:
         description: Thresholds for these certificates. They override O(thresholds).
         type: dict
         suboptions: *thresholds
+  region:
+    description: Region for the entries of O(aws). The default is C(AWS_REGION), C(AWS_DEFAULT_REGION), or that of the profile.
+    type: str
+    default: ""
+    aliases: [aws_region]
+  profile:
+    description: Profile for the entries of O(aws). Without it or O(access_key), boto3 finds the credentials.
+    type: str
+    default: ""
+    aliases: [aws_profile]
+  endpoint_url:
+    description: Endpoint URL for the entries of O(aws).
+    type: str
+    default: ""
+    aliases: [aws_endpoint_url]
+  endpoint_urls:
+    description: Endpoint URLs for single services of O(aws), by boto3 service name.
+    type: dict
+    default: {}
+  attempts:
+    description:
+      - Not used, because O(timeout) limits each source.
+      - The option exists for C(module_defaults) of the group C(slipway.platform.aws).
+    type: int
+    default: 8
   own:
     description: Certificates that this collection created for an environment.
     type: list
@@ -388,7 +411,7 @@ options:
     description: Whether to print a table on the terminal, most urgent certificates first.
     type: bool
     default: false
-extends_documentation_fragment: [slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.aws.keys, slipway.platform.controller]
 attributes:
   action:
     support: full

@@ -13,10 +13,6 @@ description:
   - A release in the list belongs to somebody else if it was uninstalled and installed anew.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   namespace:
     description: Namespace of the list.
     type: str
@@ -60,7 +56,7 @@ options:
     type: list
     elements: str
     default: []
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Unlocks nothing.

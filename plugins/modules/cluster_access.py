@@ -15,10 +15,6 @@ description:
   - Writes a kubeconfig for people beside that of the administrator, which opens the login page of the company. It contains no secret.
   - The API server must accept tokens of the provider. The modules M(slipway.platform.kind_cluster) and M(slipway.platform.eks_identity_provider) do this.
 options:
-  kubeconfig:
-    description: Kubeconfig of an administrator.
-    type: path
-    required: true
   prefix:
     description: Prefix for the groups in O(access).
     type: str
@@ -52,6 +48,7 @@ options:
     elements: str
     default: []
 extends_documentation_fragment:
+  - slipway.platform.cluster
   - slipway.platform.company_login
   - slipway.platform.controller
 attributes:

@@ -49,9 +49,8 @@ options:
     type: dict
     suboptions:
       region:
-        description: Region of the cluster.
+        description: Region of the cluster. The default is C(AWS_REGION), C(AWS_DEFAULT_REGION), or that of the profile.
         type: str
-        required: true
       profile:
         description: Profile of your AWS configuration.
         type: str
@@ -81,7 +80,13 @@ options:
     description: Result of M(slipway.platform.aws_estimate), for the costs besides nodes and volumes.
     type: dict
     default: {}
-extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.score, slipway.platform.controller]
+requirements:
+  - boto3 >= 1.40, for O(cloudwatch)
+extends_documentation_fragment:
+  - slipway.platform.aws.keys
+  - slipway.platform.cluster
+  - slipway.platform.score
+  - slipway.platform.controller
 """
 
 EXAMPLES = r"""

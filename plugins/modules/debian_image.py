@@ -19,6 +19,8 @@ description:
   - The same package versions and options produce the same digest on every machine.
   - Each image is built only once. To include newer packages, raise O(generation); the diff of the image's record then shows the new versions.
   - With C(async) and C(poll=0), it builds in the background. A later task with the same images waits for that build, or repeats it if it failed.
+requirements:
+  - Root, and mmdebstrap.
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   async:

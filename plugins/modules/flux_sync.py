@@ -15,10 +15,6 @@ description:
   - This is an action plugin. It runs on the controller.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   tree:
     description: Place of the files, and the controller that pulls them, as in O(slipway.platform.manifest_tree#module:tree).
     type: dict
@@ -39,7 +35,7 @@ options:
     type: str
     choices: [present, absent]
     default: present
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     support: full

@@ -15,10 +15,6 @@ description:
   - Waits until the Gateway is programmed and its load balancer is active. While waiting, and on timeout, the module shows any problems in the conditions of
     the Gateway and its listeners.
 options:
-  kubeconfig:
-    description: Path to the kubeconfig of the cluster.
-    type: path
-    required: true
   name:
     description: Name of the Gateway.
     type: str
@@ -32,6 +28,7 @@ options:
     type: int
     default: 600
 extends_documentation_fragment:
+  - slipway.platform.cluster
   - slipway.platform.aws
   - slipway.platform.controller
 attributes:

@@ -21,6 +21,8 @@ description:
   - Mounts the machine's CA certificates during the build. The machine's pip configuration is available as the secret C(pip), for C(RUN
     --mount=type=secret,id=pip,target=/etc/pip.conf). Neither is stored in the image.
   - This is an action plugin. It runs on the controller and shows the current step.
+requirements:
+  - Root, buildah and git.
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

@@ -16,6 +16,8 @@ description:
   - Does not contact the source of an image that the registry already has.
   - Reads images from the mirrors in C(/etc/containers/registries.conf), like podman and buildah. A registry that is C(insecure) there is used without TLS.
   - The module runs on the controller.
+requirements:
+  - Only ansible-core. A registry of ECR needs boto3 >= 1.40.
 extends_documentation_fragment: [slipway.platform.registry_access, slipway.platform.controller]
 options:
   images:

@@ -17,6 +17,8 @@ description:
   - Some registries refuse requests for images that do not exist. The image then counts as C(absent) if the registry refuses every missing tag in the same way
     and its tag list does not contain this tag.
   - The module runs on the controller.
+requirements:
+  - Only ansible-core. A registry of ECR needs boto3 >= 1.40.
 extends_documentation_fragment: [slipway.platform.registry_access, slipway.platform.controller]
 options:
   images:

@@ -19,6 +19,8 @@ description:
   - Existing tags are not moved unless you allow it. Nothing is deleted.
   - Promotes all images in parallel over a shared connection pool. If an image fails, the others continue, and the task fails at the end.
   - The module runs on the controller.
+requirements:
+  - Only ansible-core. A registry of ECR needs boto3 >= 1.40.
 extends_documentation_fragment: [slipway.platform.registry_access, slipway.platform.controller]
 options:
   images:

@@ -19,7 +19,10 @@ description:
   - Findings and unknown results never fail the module. It fails for wrong options, and if a result can't be signed.
 options:
   kubeconfig:
-    description: Scan the images of this cluster's pods, Deployments, StatefulSets, DaemonSets and CronJobs.
+    description:
+      - Scan the images of this cluster's pods, Deployments, StatefulSets, DaemonSets and CronJobs. It takes the forms
+        that M(slipway.platform.k8s_apply) takes.
+      - No cluster is scanned unless the task sets this, O(context) or O(host).
     type: path
   namespaces:
     description: Namespaces to read. Without any, all are read.
@@ -65,7 +68,13 @@ options:
   path:
     description: Folder for the reports C(scan.json) and C(scan.sarif).
     type: path
-extends_documentation_fragment: [slipway.platform.signer.optional, slipway.platform.registry_access, slipway.platform.controller]
+requirements:
+  - cryptography >= 46
+extends_documentation_fragment:
+  - slipway.platform.cluster
+  - slipway.platform.signer.optional
+  - slipway.platform.registry_access
+  - slipway.platform.controller
 attributes:
   check_mode:
     support: full

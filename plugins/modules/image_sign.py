@@ -31,6 +31,8 @@ options:
     elements: str
     choices: [bundle, tag]
     default: [bundle]
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.signer, slipway.platform.registry_access, slipway.platform.controller]
 attributes:
   check_mode:

@@ -45,6 +45,8 @@ options:
     description: Minimum number of different trusted signers for each image. With V(0), the module only reports the results and does not fail because of them.
     type: int
     default: 1
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.registry_access, slipway.platform.controller]
 attributes:
   check_mode:

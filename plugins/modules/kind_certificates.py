@@ -42,6 +42,10 @@ options:
     description: Time limit for each restart, in seconds.
     type: int
     default: 120
+requirements:
+  - Root, and podman.
+  - cryptography >= 46
+  - kubernetes >= 35.0.0
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

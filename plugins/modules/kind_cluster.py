@@ -183,6 +183,10 @@ options:
     description: Time limit for the cluster to become ready, in seconds.
     type: int
     default: 180
+requirements:
+  - Root, and podman.
+  - cryptography >= 46
+  - kubernetes >= 35.0.0
 extends_documentation_fragment:
   - slipway.platform.company_login
   - slipway.platform.controller

@@ -50,6 +50,9 @@ options:
     description: Whether to compile the controllers of snapshots (RV(snapshots)). For a compiled Kubernetes, they are always compiled.
     type: bool
     default: false
+requirements:
+  - Root, and podman.
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   async:

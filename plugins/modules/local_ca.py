@@ -93,6 +93,8 @@ options:
     type: str
     choices: ["", begin, switch, end]
     default: ""
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

@@ -165,6 +165,8 @@ options:
     elements: str
     default: []
     version_added: 0.1.0
+requirements:
+  - git, to compare the folder with its last commit
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

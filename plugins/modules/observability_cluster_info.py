@@ -13,10 +13,6 @@ description:
   - Fails with all obstacles at once, such as a namespace that others use, a missing StorageClass, or nodes that can't run the pods.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig. If the file does not exist, as in check mode before a first run, nothing is checked.
-    type: path
-    required: true
   namespace:
     description: Namespace of the programs. That of the log agents has the suffix C(-agents).
     type: str
@@ -57,7 +53,7 @@ options:
       value: {description: Value of the taint., type: str}
       effect: {description: "Effect of the taint. If omitted, all effects.", type: str, choices: [NoSchedule, PreferNoSchedule, NoExecute]}
       tolerationSeconds: {description: Seconds for which a pod stays on a node with the effect V(NoExecute)., type: int}
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

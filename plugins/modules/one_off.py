@@ -13,14 +13,10 @@ description:
   - The output is shown as it comes. If the command fails, so does the task, and the callback P(slipway.platform.exit_status#callback) passes its status on.
   - The pod is deleted afterwards, also if the run is interrupted or killed.
 author: Slipway maintainers (@slipway)
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 requirements:
   - C(kubectl). On Linux for x86_64, a missing one is downloaded.
 options:
-  kubeconfig:
-    description: Kubeconfig of the cluster.
-    type: path
-    required: true
   namespace:
     description: Namespace of the services.
     type: str

@@ -12,12 +12,8 @@ author: Slipway maintainers (@slipway)
 description:
   - Starts a rolling update of each Deployment whose pods have another version of the secret than the delivered one, and waits until all its users are ready.
   - Nothing else about the pods changes. Scheduled jobs read the secret at each run.
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 options:
-  kubeconfig:
-    description: Kubeconfig of the cluster.
-    type: path
-    required: true
   namespace:
     description: Namespace of the services.
     type: str

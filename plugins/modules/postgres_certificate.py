@@ -22,7 +22,11 @@ options:
     description: Time limit until the server must use the certificate, in seconds.
     type: float
     default: 150.0
-extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment:
+  - slipway.platform.cluster
+  - slipway.platform.postgres_server
+  - slipway.platform.controller
+  - slipway.platform.step
 attributes:
   check_mode:
     description: Reports whether the server would have to load a new certificate.

@@ -87,8 +87,14 @@ options:
     description: Name of a role with C(pg_monitor) and without a password, for a metrics exporter on the unix socket. If empty, no such role is created.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login,
-  slipway.platform.aws.keys, slipway.platform.controller]
+requirements:
+  - boto3 >= 1.40, for RDS
+extends_documentation_fragment:
+  - slipway.platform.cluster
+  - slipway.platform.postgres_server
+  - slipway.platform.postgres_server.login
+  - slipway.platform.aws.keys
+  - slipway.platform.controller
 attributes:
   check_mode:
     description: Only reads.

@@ -17,7 +17,10 @@ options:
     description: Format of the dump. If omitted, it is V(plain) for a file that ends with C(.sql) or C(.gz) (then gzipped), and otherwise V(custom).
     type: str
     choices: [custom, plain]
+requirements:
+  - boto3 >= 1.40, for RDS
 extends_documentation_fragment:
+  - slipway.platform.cluster
   - slipway.platform.postgres_server
   - slipway.platform.postgres_server.login
   - slipway.platform.aws.keys

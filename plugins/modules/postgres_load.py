@@ -14,7 +14,10 @@ description:
     gets all objects, and the new database takes the place of the old one, which is deleted. After an error in the dump, the old one is unchanged.
   - Owners, privileges and other statements about the server that wrote the dump are left out.
   - The data streams through C(kubectl), which is downloaded if it is missing. Each call reports a change.
+requirements:
+  - boto3 >= 1.40, for RDS
 extends_documentation_fragment:
+  - slipway.platform.cluster
   - slipway.platform.postgres_server
   - slipway.platform.postgres_server.login
   - slipway.platform.aws.keys

@@ -31,8 +31,14 @@ options:
     description: Seconds to wait for the rolling restart of pods that did not switch.
     type: float
     default: 180.0
-extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login,
-  slipway.platform.aws.keys, slipway.platform.controller]
+requirements:
+  - boto3 >= 1.40, for RDS
+extends_documentation_fragment:
+  - slipway.platform.cluster
+  - slipway.platform.postgres_server
+  - slipway.platform.postgres_server.login
+  - slipway.platform.aws.keys
+  - slipway.platform.controller
 attributes:
   check_mode:
     description: Returns the first step of each rotation and changes nothing.

@@ -55,6 +55,9 @@ options:
     type: list
     elements: str
     default: []
+requirements:
+  - cryptography >= 46
+  - kubernetes >= 35.0.0, to read a cluster
 extends_documentation_fragment: [slipway.platform.store, slipway.platform.trusted_keys, slipway.platform.registry_access, slipway.platform.controller]
 attributes:
   check_mode:

@@ -163,6 +163,9 @@ options:
     description: Whether O(show) leaves nothing out. It prints the manifests, unless O(manifests) is the C(diff) of a task, which Ansible shows.
     type: bool
     default: false
+requirements:
+  - cryptography >= 46
+  - kubernetes >= 35.0.0, to read a cluster
 extends_documentation_fragment: [slipway.platform.signer.optional, slipway.platform.registry_access, slipway.platform.store, slipway.platform.controller]
 attributes:
   check_mode:

@@ -37,6 +37,9 @@ options:
   namespace:
     description: Namespace of the release. Required with O(kubeconfig).
     type: str
+requirements:
+  - cryptography >= 46
+  - kubernetes >= 35.0.0, to read a cluster
 extends_documentation_fragment:
   - slipway.platform.signer
   - slipway.platform.store

@@ -171,6 +171,8 @@ options:
       until:
         description: Its end, once it has ended.
         type: str
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.signer, slipway.platform.registry_access, slipway.platform.controller]
 attributes:
   check_mode:

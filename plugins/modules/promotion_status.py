@@ -65,6 +65,9 @@ options:
         description: Error of an earlier task, such as M(slipway.platform.promotion_ledger). It makes the verdicts unknown.
         type: str
         default: ""
+requirements:
+  - cryptography >= 46
+  - kubernetes >= 35.0.0, to read a cluster
 extends_documentation_fragment: [slipway.platform.store, slipway.platform.trusted_keys, slipway.platform.controller]
 attributes:
   check_mode:

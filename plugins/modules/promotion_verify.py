@@ -27,6 +27,8 @@ options:
     description: Whether to compare the ledger with the registries that its records name.
     type: bool
     default: false
+requirements:
+  - cryptography >= 46
 extends_documentation_fragment: [slipway.platform.trusted_keys, slipway.platform.registry_access, slipway.platform.controller]
 attributes:
   check_mode:

@@ -15,6 +15,10 @@ description:
     read-only, has its own credentials, and is reached by the cluster nodes under its container name.
   - Both use TLS and require credentials, which are generated once, stored in files with mode 0600 and never printed.
   - Data and credentials are kept when the containers are removed.
+requirements:
+  - Root, and podman.
+  - cryptography >= 46
+  - bcrypt >= 5
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   check_mode:

@@ -14,10 +14,6 @@ description:
   - If the cluster does not exist yet, the result is empty and the module does not fail.
 author: Slipway maintainers (@slipway)
 options:
-  kubeconfig:
-    description: Path of the kubeconfig.
-    type: path
-    required: true
   namespaces:
     description: Namespaces of the releases.
     type: list
@@ -42,7 +38,7 @@ options:
     type: bool
     default: false
     version_added: 0.1.0
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
 attributes:
   check_mode:
     description: Only reads.

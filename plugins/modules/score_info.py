@@ -50,6 +50,8 @@ options:
         description: Names in the secret store.
         type: dict
         default: {}
+requirements:
+  - jsonschema >= 4.25
 extends_documentation_fragment:
   - slipway.platform.score
   - slipway.platform.controller

@@ -185,6 +185,8 @@ options:
       - Whether to add the Namespace (Pod Security C(restricted)), its LimitRange, its ResourceQuota and a NetworkPolicy that denies all traffic by default.
     type: bool
     default: true
+requirements:
+  - jsonschema >= 4.25
 extends_documentation_fragment:
   - slipway.platform.score
   - slipway.platform.controller

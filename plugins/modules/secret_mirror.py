@@ -21,7 +21,11 @@ options:
     type: str
     choices: [present, deleted, absent]
     default: present
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.secret_store, slipway.platform.step]
+extends_documentation_fragment:
+  - slipway.platform.cluster
+  - slipway.platform.controller
+  - slipway.platform.secret_store
+  - slipway.platform.step
 attributes:
   check_mode: {description: Only reads., support: full}
   diff_mode: {description: "Shows names, types, versions and keys.", support: full}

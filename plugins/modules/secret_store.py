@@ -16,7 +16,7 @@ description:
   - Every secret has a version that changes with its content. The version is an HMAC with a random salt that is stored with the secret. It can therefore be
     used in annotations and logs without revealing anything about the content.
   - Secrets that are not listed are left alone. Copies in the same O(set) that are not listed are deleted.
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.secret_store]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.secret_store]
 attributes:
   check_mode:
     description: Only reads. The version of a secret that would be created is V(known-after-apply).

@@ -34,8 +34,13 @@ options:
     description: The command that deletes data. If set, a line names the unused data and this command.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.postgres_server, slipway.platform.postgres_server.login,
-  slipway.platform.aws.keys, slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment:
+  - slipway.platform.cluster
+  - slipway.platform.postgres_server
+  - slipway.platform.postgres_server.login
+  - slipway.platform.aws.keys
+  - slipway.platform.controller
+  - slipway.platform.step
 attributes:
   check_mode:
     description: Deletes nothing.

@@ -39,7 +39,7 @@ options:
     type: str
     choices: [present, deleted, absent]
     default: present
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.secret_store]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.secret_store]
 attributes:
   check_mode:
     description: Logs in, and only reads.

@@ -35,6 +35,7 @@ _PR_SET_PDEATHSIG = 1  # linux/prctl.h
 _KEYS, _PASSWORDS = ["key_file", "kms_key", "transit_key"], ["password_file", "password_variable"]
 _SHARED_RULES: Mapping[str, Any] = {
     **{name: {"no_log": True} for name in ("credentials.password", "api_key", "secret_key", "session_token")},
+    **{name: {"no_log": True} for name in ("kubernetes.api_key", "cluster.api_key")},
     "signer": {
         "mutually_exclusive": [_KEYS, _PASSWORDS, *([key, password] for key in _KEYS[1:] for password in _PASSWORDS)],
         "required_one_of": [_KEYS],

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
@@ -23,8 +23,11 @@ _VAULT = b"$ANSIBLE_VAULT;"
 # Programs are searched in PATH, and a service's source in its project.
 _NOT_FROM_THE_PLAYBOOK = ("helm", "kind", "kubectl", "kubectl_link", "vmalert", "source", "services.source")
 # Modules only read these. A decrypted copy ends with the task, so a path that a container keeps is not among them.
-_ONLY_READ = ("_file", "_files", "_cert", "client_key", "secret_files.path", "secrets.file")
-_KEPT = ("tls.", "registries.", "login.")
+_ONLY_READ = ("_file", "_files", "_cert", "client_key", "secret_files.path", "secrets.file", ".kubeconfig")
+_KEPT = ("tls.", "registries.", "login.", "kubernetes.kubeconfig", "cluster.kubeconfig")
+_CLUSTER_LISTS = ("kubernetes", "cluster")
+"""The options of a module that reads several clusters."""
+_OF_ACCOUNT = ("region", "profile", "endpoint_url", "endpoint_urls")
 _OF_AWS = {
     "access_key": "AWS_ACCESS_KEY_ID",
     "secret_key": "AWS_SECRET_ACCESS_KEY",
@@ -45,13 +48,10 @@ def applied(
         files = _Files(search_path, loader, stack)
         aliases = {alias for option in spec.values() for alias in option.get("aliases", ())}
         plain = files.within(spec, {name: value for name, value in params.items() if name not in aliases}, "")
-        if "api_key" in spec:
-            plain = _with_kubeconfig(plain, files)
-        if "kubeconfig" in spec.get("kubernetes", {}).get("options", ()) and plain["kubernetes"]:
-            plain["kubernetes"] = [_with_default_kubeconfig(source, files) for source in plain["kubernetes"]]
+        plain = _with_clusters(spec, plain, files)
         if "secret_key" in spec:
-            stack.enter_context(variables.applied([_aws_variables(plain)]))
-            plain = {name: value for name, value in plain.items() if name not in _OF_AWS} | _aws_defaults(plain)
+            stack.enter_context(variables.applied([_aws_variables(spec, plain)]))
+            plain = _with_accounts(spec, plain)
         yield plain
 
 
@@ -126,38 +126,85 @@ def _is_encrypted(path: Path) -> bool:
         return False
 
 
-def _with_kubeconfig(params: Mapping[str, Any], files: _Files) -> dict[str, Any]:
-    given = params["kubeconfig"]
+def _with_clusters(spec: Mapping[str, Any], params: dict[str, Any], files: _Files) -> dict[str, Any]:
+    """Replace each way to name a cluster by the path of a kubeconfig."""
+    if "api_key" not in spec:
+        lists = [name for name in _CLUSTER_LISTS if "api_key" in spec.get(name, {}).get("options", ())]
+        return params | {name: [_listed_cluster(entry, files) for entry in params[name] or ()] for name in lists}
+    is_named = any(params[name] for name in ("kubeconfig", "context", "host"))
+    if spec["kubeconfig"].get("only_if_named") and not is_named:
+        return _without(params, named.OPTIONS)
+    chosen = _chosen_kubeconfig(params, files)
+    return _without(params, named.OPTIONS) | {"kubeconfig": _path_of(chosen, files)}
+
+
+def _listed_cluster(entry: Mapping[str, Any], files: _Files) -> dict[str, Any]:
+    """``origin`` names the cluster in rows and metrics, since the path of a copy differs in each run."""
+    path = entry["kubeconfig"]
+    is_changed = any(entry[name] is not None for name in named.OPTIONS if name != "context")
+    if path and os.pathsep not in path and not is_changed:  # the core gives a missing file or context its row
+        cluster = {"kubeconfig": files.decrypted(path, "kubeconfig"), "context": entry["context"], "origin": path}
+    else:
+        chosen = _chosen_kubeconfig(entry, files)
+        default_origin = str(chosen) if isinstance(chosen, Path) else "the default cluster"
+        origin = entry["host"] or entry["context"] or path or default_origin
+        cluster = {"kubeconfig": _path_of(chosen, files), "origin": origin}
+    return _without(entry, named.OPTIONS) | cluster
+
+
+def _chosen_kubeconfig(options: Mapping[str, Any], files: _Files) -> Path | named.Config:
+    given = options["kubeconfig"]
     if given and isinstance(given, str):
         given = files.decrypted(given, "kubeconfig")
-    chosen = named.kubeconfig({**params, "kubeconfig": given}, os.environ)
-    path = files.decrypted(str(chosen), "kubeconfig") if isinstance(chosen, Path) else files.written(chosen)
-    return {name: value for name, value in params.items() if name not in named.OPTIONS} | {"kubeconfig": path}
+    return named.kubeconfig({**options, "kubeconfig": given}, os.environ)
 
 
-def _with_default_kubeconfig(source: Mapping[str, Any], files: _Files) -> Mapping[str, Any]:
-    """For a module that reads several clusters, each with its own context."""
-    if source["kubeconfig"]:
-        return source
-    chosen = _with_kubeconfig({"kubeconfig": None, "context": source["context"]}, files)
-    return {**source, **chosen, "context": ""}
+def _path_of(kubeconfig: Path | named.Config, files: _Files) -> str:
+    if isinstance(kubeconfig, Path):
+        return files.decrypted(str(kubeconfig), "kubeconfig")
+    return files.written(kubeconfig)
 
 
-def _aws_variables(params: Mapping[str, Any]) -> dict[str, str]:
+def _without(options: Mapping[str, Any], names: Container[str]) -> dict[str, Any]:
+    return {name: value for name, value in options.items() if name not in names}
+
+
+def _aws_variables(spec: Mapping[str, Any], params: Mapping[str, Any]) -> dict[str, str]:
     """boto3 and the programs that a module starts both read the variables."""
     if bool(params["access_key"]) != bool(params["secret_key"]):
         raise InvalidInput("access_key and secret_key belong together: give both, or neither")
-    if params["access_key"] and params["profile"]:
+    # Without region beside it, profile is no option of AWS.
+    if params["access_key"] and "region" in spec and params["profile"]:
         raise InvalidInput("access_key and profile each name an identity: give one of them")
     return {variable: params[name] for name, variable in _OF_AWS.items() if params[name]}
 
 
-def _aws_defaults(params: Mapping[str, Any]) -> dict[str, str]:
-    if params["region"] is not None:
-        return {}
+def _with_accounts(spec: Mapping[str, Any], params: Mapping[str, Any]) -> dict[str, Any]:
+    """Give each account its region. One that is named in a suboption takes what it lacks from the task."""
+    of_task = {name: params[name] for name in _OF_ACCOUNT if "region" in spec and params.get(name)}
+    return _with_regions(spec, _without(params, _OF_AWS), of_task)
+
+
+def _with_regions(spec: Mapping[str, Any], params: Mapping[str, Any], of_task: Mapping[str, Any]) -> dict[str, Any]:
+    filled = dict(params)
+    for name, value in params.items():
+        suboptions = spec.get(name, {}).get("options")
+        if suboptions and isinstance(value, list):
+            filled[name] = [_with_regions(suboptions, entry, of_task) for entry in value]
+        elif suboptions and value:
+            filled[name] = _with_regions(suboptions, value, of_task)
+    if not {"region", "profile"} <= spec.keys():
+        return filled
+    filled |= {name: value for name, value in of_task.items() if not filled.get(name)}
+    if filled["region"] is None:
+        filled["region"] = _default_region(filled["profile"])
+    return filled
+
+
+def _default_region(profile: str) -> str:
     from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import connection
 
-    region = os.environ.get("AWS_REGION") or connection.Aws(connection.Access("", params["profile"])).region
+    region = os.environ.get("AWS_REGION") or connection.Aws(connection.Access("", profile)).region
     if not region:
         raise InvalidInput("name the region: with the option region, the variable AWS_REGION, or in the profile")
-    return {"region": region}
+    return region

@@ -282,6 +282,8 @@ def test_a_play_says_how_aws_is_reached_if_it_reaches_aws(path: Path) -> None:
         if "hosts" in play:
             tasks = [inner for part in ("pre_tasks", "tasks", "post_tasks") for task in play.get(part, []) for inner in (task, *task.get("block", ()))]
             reached = modules_reached(path, tasks, play.get("vars", {}).get("slipway_stage", "")) & group
+            if "certificate_sources.aws" not in str(play):  # without that source, the module asks nobody in AWS
+                reached -= {"certificate_expiry_info"}
             says = "group/slipway.platform.aws" in play.get("module_defaults", {})
             assert says == bool(reached), f"{path.name} reaches AWS by {sorted(reached)}: its region and profile are in module_defaults then, and else not"
 
@@ -303,7 +305,19 @@ def members(group: str) -> list[str]:
 def test_every_module_that_needs_a_cluster_takes_the_kubeconfig_of_its_group() -> None:
     taken = {name: documentation(name).get("options", {}) for name in module_names()}
     needing = [name for name, own in taken.items() if "api_key" in own or own.get("kubeconfig", {}).get("required")]
-    assert members("k8s") == needing
+    # With the group's kubeconfig, image_scan would begin to scan a cluster.
+    assert members("k8s") == [name for name in needing if name != "image_scan"]
+
+
+def test_every_public_module_that_reaches_a_cluster_takes_each_way_to_name_it() -> None:
+    public = {name: documentation(name).get("options", {}) for name in module_names() if not is_step(name)}
+    with_a_path = [name for name, own in public.items() if "kubeconfig" in own and "api_key" not in own]
+    # The kubeconfig of these is a file that they write, or a part of an environment that a playbook describes.
+    assert with_a_path == ["eks_access_entry", "kind_certificates", "kind_cluster", "promotion_record"]
+
+
+def test_every_public_module_lists_its_requirements() -> None:
+    assert [name for name in module_names() if not is_step(name) and not documentation(name).get("requirements")] == []
 
 
 @pytest.mark.parametrize("group", ["aws", "registry_access"])
@@ -370,6 +384,7 @@ def options_like(pattern: str) -> dict[str, dict[str, Any]]:
     ("pattern", "rule"),
     [
         (r".*\.password|manifest_tree\.encrypted", "no_log"),
+        (r".*\.(api_key|secret_key|session_token)", "no_log"),
         (r"\w+\.signer|debian_image\.images\.files", "mutually_exclusive"),
         (r"score_render\.settings", "apply_defaults"),
     ],
@@ -419,7 +434,7 @@ def test_documentation_agrees_with_what_follows_from_constants() -> None:
     assert option_at("promotion_statement.statements.type")["choices"] == of_people
 
 
-@pytest.mark.parametrize("name", [name for name in module_names() if "__main__" in (PLUGINS / f"modules/{name}.py").read_text()])
+@pytest.mark.parametrize("name", [name for name in module_names() if "own_options(" in (PLUGINS / f"modules/{name}.py").read_text()])
 def test_a_module_for_the_background_has_no_options_from_fragments(name: str) -> None:
     assert documented.own_options(plugin("modules", name).DOCUMENTATION) == documented.options(name)
 

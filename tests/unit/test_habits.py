@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import json
+import os
 
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from support import kube_api
+from support import actions, aws, kube_api
 from support.playbooks import ansible_playbook
 
 pytestmark = pytest.mark.slow
@@ -39,6 +40,91 @@ def test_a_dictionary_names_the_cluster(tmp_path):
         options = {"kubeconfig": content, "name": "shop", "namespace": "shop"}
         done = play(tmp_path, [{"slipway.platform.release_info": options}])
     assert done.returncode == 0, done.stdout
+
+
+TOKEN = "an-invented-token"
+ASKING = {
+    "audit": {"namespaces": ["shop"]},
+    "certificate_expiry_info": {},
+    "cluster_access": {},
+    "gateway_load_balancer_info": {"name": "gateway", "namespace": "shop", "region": aws.REGION},
+    "release_info": {"name": "shop", "namespace": "shop"},
+    "secret_store": {"secrets": [{"name": "session", "generate": {"value": {"length": 48}}}]},
+}
+
+
+def in_options(api, _folder, _monkeypatch):
+    return {"host": api.url, "api_key": TOKEN}
+
+
+def in_variables(api, _folder, monkeypatch):
+    monkeypatch.setenv("K8S_AUTH_HOST", api.url)
+    monkeypatch.setenv("K8S_AUTH_API_KEY", TOKEN)
+    return {}
+
+
+def in_the_second_of_two_files(api, folder, monkeypatch):
+    second = api.kubeconfig(folder)
+    second.write_text(second.read_text().replace("a-token", TOKEN))
+    (folder / "first").write_text("current-context: other\n")
+    monkeypatch.setenv("KUBECONFIG", f"{folder / 'first'}:{second}")
+    return {"context": "test"}
+
+
+@pytest.fixture
+def bare(monkeypatch):
+    for name in [name for name in os.environ if name.startswith(("K8S_AUTH_", "KUBECONFIG"))]:
+        monkeypatch.delenv(name)
+    return monkeypatch
+
+
+@pytest.mark.parametrize("way", [in_options, in_variables, in_the_second_of_two_files])
+@pytest.mark.parametrize("module", ASKING)
+def test_each_way_to_name_a_cluster_reaches_it(module, way, tmp_path, bare):
+    with kube_api.running() as api:
+        cluster = way(api, tmp_path, bare)
+        options = {"kubernetes": [cluster]} if module == "certificate_expiry_info" else cluster
+        result = actions.run(module, check_mode=True, **ASKING[module], **options)
+    logins = {value for headers in api.headers for name, value in headers.items() if name.lower() == "authorization"}
+    assert logins == {f"Bearer {TOKEN}"}, result
+    assert TOKEN not in repr(result)
+
+
+def test_rows_of_a_merged_kubeconfig_keep_their_names(tmp_path, bare):
+    with kube_api.running() as api:
+        cluster = in_the_second_of_two_files(api, tmp_path, bare) | {"nodes": False, "node_roots": []}
+        runs = [actions.run("certificate_expiry_info", cluster=[cluster], kubernetes=[{"context": "test"}] * 2) for _ in "12"]
+    first, second = ([(row["name"], row["labels"]) for row in run["certificates"]] for run in runs)
+    assert first == second
+    assert any("test" in name for name, _labels in first), first
+
+
+def test_a_scan_reads_no_cluster_that_it_was_not_given(tmp_path, bare):
+    with kube_api.running() as api:
+        bare.setenv("KUBECONFIG", str(api.kubeconfig(tmp_path)))
+        assert "nothing to scan" in actions.run("image_scan")["msg"]
+    assert api.log == []
+
+
+@pytest.mark.parametrize(("module", "options"), [("aws_account_info", {}), ("certificate_expiry_info", {"aws": [{}]})])
+def test_keys_in_the_options_and_the_region_of_a_variable_count(module, options, monkeypatch):
+    with aws.running() as simulated:
+        simulated.into(monkeypatch)
+        monkeypatch.setenv("AWS_ACCESS_KEY_ID", "AKIAEXPIRED")
+        monkeypatch.setenv("AWS_REGION", simulated.region)
+        monkeypatch.delenv("AWS_DEFAULT_REGION")
+        result = actions.run(module, aws_access_key=aws.ACCESS_KEY, secret_key=aws.SECRET_KEY, **options)
+        assert simulated.log, result
+        assert [call.error for call in simulated.log if "Expired" in call.error] == []
+    assert aws.SECRET_KEY not in repr(result)
+    assert os.environ["AWS_ACCESS_KEY_ID"] == "AKIAEXPIRED"
+
+
+def test_certificates_take_the_profile_of_the_group(tmp_path):
+    task = {"slipway.platform.certificate_expiry_info": {"aws": [{"services": ["acm"]}], "show": True}}
+    defaults = {"group/slipway.platform.aws": {"region": "eu-west-3", "profile": "invented"}}
+    shown = play(tmp_path, [task | {"module_defaults": defaults}]).stdout
+    assert ("acm eu-west-3" in shown, "no such profile" in shown) == (True, True), shown
 
 
 def test_no_log_hides_a_table(tmp_path):

@@ -47,6 +47,8 @@ def page(module: str) -> dict[str, Any]:
         shared = _fragment(name.removeprefix("slipway.platform."))
         for section in ("options", "attributes"):
             found[section] = shared.get(section, {}) | found.get(section, {})
+        if "requirements" in shared:
+            found["requirements"] = [*found.get("requirements", ()), *shared["requirements"]]
     return found
 
 

@@ -24,7 +24,6 @@ _OLD_NAMES = {"ca_cert": "ssl_ca_cert", "client_cert": "cert_file", "client_key"
 _FILES = ("certificate-authority", "client-certificate", "client-key", "tokenFile")
 _SECTIONS = {"clusters": "cluster", "users": "user", "contexts": "context"}
 _POD_ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
-_NAME = "slipway"
 
 
 def kubeconfig(options: Mapping[str, Any], environ: Mapping[str, str]) -> Path | Config:
@@ -70,7 +69,7 @@ def _default(environ: Mapping[str, str]) -> str | Config:
     address = f"[{host}]" if ":" in host else host
     server = f"https://{address}:{environ.get('KUBERNETES_SERVICE_PORT', '443')}"
     cluster = {"server": server, "certificate-authority": str(_POD_ACCOUNT / "ca.crt")}
-    return _single(cluster, {"tokenFile": str(_POD_ACCOUNT / "token")}, {})
+    return _single(server, cluster, {"tokenFile": str(_POD_ACCOUNT / "token")}, {})
 
 
 def _merged(files: Sequence[Path], source: str) -> Config:
@@ -113,7 +112,8 @@ def _changed(config: Config, changes: Mapping[str, Any]) -> Config:
     # A plug-in's token or the kubeconfig's certificate would win over the given identity.
     has_identity = "api_key" in changes or "client_cert" in changes
     user = _with({} if has_identity else _entry(config, "users", context.get("user")), changes, _OF_USER)
-    return _single(_absolute(cluster, Path()), _absolute(user, Path()), context)
+    title = changes.get("host") or str(name)
+    return _single(title, _absolute(cluster, Path()), _absolute(user, Path()), context)
 
 
 def _entry(config: Config, section: str, name: str | None) -> Config:
@@ -127,7 +127,7 @@ def _with(settings: Config, changes: Mapping[str, Any], keys: Mapping[str, str])
     return kept | given
 
 
-def _single(cluster: Config, user: Config, context: Config) -> Config:
-    parts = {"cluster": cluster, "user": user, "context": context | {"cluster": _NAME, "user": _NAME}}
-    sections = {section: [{"name": _NAME, key: parts[key]}] for section, key in _SECTIONS.items()}
-    return {"apiVersion": "v1", "kind": "Config", "current-context": _NAME, **sections}
+def _single(name: str, cluster: Config, user: Config, context: Config) -> Config:
+    parts = {"cluster": cluster, "user": user, "context": context | {"cluster": name, "user": name}}
+    sections = {section: [{"name": name, key: parts[key]}] for section, key in _SECTIONS.items()}
+    return {"apiVersion": "v1", "kind": "Config", "current-context": name, **sections}

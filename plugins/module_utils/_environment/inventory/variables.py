@@ -120,6 +120,7 @@ class Catalogue:
             option = {**(self.options.get(option["like"]) or _like(option["like"])), **option}
         names = _imported(option["keys"]) if "keys" in option else ()
         known = option.get("options") or {name: {"type": "raw"} for name in getattr(names, "__dataclass_fields__", names)}
+        known = {name: inner for name, inner in known.items() if name not in option.get("without", ())}
         inner = known | {name: known.get(name, {}) | each for name, each in option.get("more", {}).items()}
         optional = {"required": False} if option.get("optional") else {}
         return option | ({"options": {name: self._whole(each) | optional for name, each in inner.items()}} if inner else {})

@@ -44,6 +44,7 @@ def _authority(environment: EnvironmentLike) -> str:
 
 
 _ENDPOINTS: Option = {"elements": "raw", "keys": "_infra.certificates.expiry.endpoints.endpoint_spec.KEYS"}
+_NO_TOKEN = {"without": ["api_key"]}  # runs print and store settings, so a token belongs in a kubeconfig
 _ACM = dict.fromkeys(("arn", "name", "certificate", "certificate_file", "key_file", "region", "profile", "endpoint_url"), TEXT) | {"tags": {"type": "dict"}}
 _VARIABLES: Variables = {
     "certificates_endpoints": ("Further servers whose certificates C(certificates.yml) checks.", _ENDPOINTS),
@@ -52,8 +53,8 @@ _VARIABLES: Variables = {
         "Files to check on each host that has this variable, through its connection. Set it for a group of servers.",
         {"type": "list", "elements": "raw", "keys": "_infra.certificates.expiry.options.FilePart"},
     ),
-    "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "certificate_expiry_info.kubernetes"}),
-    "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "certificate_expiry_info.cluster"}),
+    "certificates_kubernetes": ("Further clusters whose Secrets and ConfigMaps to check.", {"like": "certificate_expiry_info.kubernetes", **_NO_TOKEN}),
+    "certificates_cluster": ("Further clusters whose own certificates to check.", {"like": "certificate_expiry_info.cluster", **_NO_TOKEN}),
     "certificates_aws": ("Further regions of AWS to check.", {"like": "certificate_expiry_info.aws"}),
     "certificates_acm": ("Certificates to import into ACM after each renewal.", {"elements": "dict", "options": _ACM}),
     "certificates_ca_file": ("CAs to trust besides those of the machine. Defaults to the environment's own.", {}),

@@ -40,10 +40,10 @@ def audit(params: dict[str, Any], check_mode: bool, progress: Progress) -> resul
     now, path = utc_now(), Path(params["kubeconfig"])
     given = people.read(Path(params["answers"]), params["name"], now.date()) if params["answers"] else people.People()
     probes = _probes(params["probes"], bool(params["environment"]))
-    client = Client.open(path, context=params["context"])
+    client = Client.open(path)
     cluster = Snapshot(client)
     _ = cluster.groups  # a server that does not answer, or does not know the user, is an error
-    namespaces, warnings = scope.namespaces(cluster, params["namespaces"], kubeconfig.namespace(path, params["context"]))
+    namespaces, warnings = scope.namespaces(cluster, params["namespaces"], kubeconfig.namespace(path, ""))
     cluster.wide = len(namespaces) > _FEW
     context = AuditContext(cluster, namespaces, now, params["environment"], frozenset(() if check_mode else probes), progress)
     answers, more = run.answers(context, given)

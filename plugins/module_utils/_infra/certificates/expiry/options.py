@@ -64,6 +64,7 @@ class KubernetesPart:
     signing_requests: bool = True
     page_size: int = 250
     thresholds: Thresholds | None = None
+    origin: str = ""  # what the user named, since the kubeconfig may be a temporary copy
 
 
 @dataclass(frozen=True)
@@ -79,6 +80,7 @@ class ClusterPart:
     node_roots: tuple[str, ...] = ("/",)
     kind: str = ""
     thresholds: Thresholds | None = None
+    origin: str = ""  # as in KubernetesPart
 
 
 @dataclass(frozen=True)
@@ -88,6 +90,7 @@ class AwsPart:
     endpoint_url: str = ""
     services: tuple[str, ...] = ("acm", "iam", "rds")
     thresholds: Thresholds | None = None
+    endpoint_urls: Mapping[str, str] = field(default_factory=dict, hash=False)
 
 
 @dataclass(frozen=True)

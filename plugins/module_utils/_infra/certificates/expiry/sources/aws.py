@@ -31,7 +31,8 @@ def collect(parts: Sequence[AwsPart], request: Request, context: Context) -> Ite
     """Yield the certificates in AWS. If a service refuses access or does not answer, yield a row with the problem, and continue with the others."""
     for part in parts:
         # Use the timeouts of all sources, so that an unresponsive service does not delay the others.
-        aws = Aws(Access(part.region, part.profile, part.endpoint_url, attempts=_ATTEMPTS, connect=request.connect_timeout, read=max(request.timeout, 1)))
+        access = Access(part.region, part.profile, part.endpoint_url, part.endpoint_urls, attempts=_ATTEMPTS)
+        aws = Aws(replace(access, connect=request.connect_timeout, read=max(request.timeout, 1)))
         for service in part.services:
             region = "global" if service == "iam" else part.region
             row = ObservedCertificate("aws", f"{service} {region}", {"service": service, "region": region}, thresholds=part.thresholds)

@@ -44,7 +44,8 @@ def collect(parts: Sequence[ClusterPart], request: Request, context: Context) ->
     for part in parts:
         if part.kind:
             yield from kind.found(part.kind, thresholds=part.thresholds)
-        row = ObservedCertificate("cluster", part.kubeconfig, {"path": part.kubeconfig}, thresholds=part.thresholds)
+        origin = part.origin or part.kubeconfig
+        row = ObservedCertificate("cluster", origin, {"path": origin}, thresholds=part.thresholds)
         try:
             data = paths.content(paths.expanded(part.kubeconfig))
             server = kubeconfig.server(data, part.context)
@@ -75,7 +76,8 @@ class _Cluster:
 
     def all(self, data: bytes) -> Iterator[ObservedCertificate]:
         path = paths.expanded(self._part.kubeconfig)
-        row = replace(self._row, name=f"{self._row.name} kubeconfig", labels={**self._row.labels, "path": str(path)})
+        labels = {**self._row.labels, "path": self._part.origin or str(path)}
+        row = replace(self._row, name=f"{self._row.name} kubeconfig", labels=labels)
         for each in kubeconfig.found(data, row, path.parent, self._part.context):
             if each.labels["kind"] == "cluster":
                 self._roots += each.chain

@@ -52,13 +52,14 @@ def collect(parts: Sequence[KubernetesPart], request: Request, context: Context)
     If several parts are for the same cluster, the most specific come first, so that their thresholds apply.
     """
     for part in sorted(parts, key=lambda part: (not part.namespaces, not part.label_selector, part.thresholds is None)):
-        where = {"cluster": part.context or part.kubeconfig} if len(parts) > 1 else {}
+        origin = part.origin or part.kubeconfig
+        where = {"cluster": part.context or origin} if len(parts) > 1 else {}
         row = ObservedCertificate("kubernetes", "", where, thresholds=part.thresholds)
         try:
             clock, sleep = context.clock, context.sleep
             client = Client.open(part.kubeconfig, context=part.context, connections=1, clock=clock, sleep=sleep)
         except SlipwayError as error:
-            yield replace(row, name=f"kubernetes {part.kubeconfig}", problems=(inventory.problem(error, part.kubeconfig),))
+            yield replace(row, name=f"kubernetes {origin}", problems=(inventory.problem(error, origin),))
         else:
             client.until = context.clock() + request.timeout  # for the first answer; the time for the rest depends on the cluster's size
             yield from _Look(part, client, row).all()
