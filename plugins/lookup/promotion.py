@@ -75,7 +75,7 @@ class LookupModule(EnvironmentLookup):
             "course": lambda: promotion().course(),
             "evidence": lambda: promotion().evidence(),
             "statements": lambda: promotion().statements(),
-            "checks": lambda: verification.options(settings.environment, given["services"], given["checks"]),
+            "checks": lambda: verification.options(settings.environment, dict.fromkeys(given["services"], given["checks"])),
             "verdicts": lambda: verification.statements(settings.environment, given["verdicts"]),
             "ending": lambda: promotion().ending(),
         }

@@ -36,7 +36,7 @@ def evaluate(expression: Any, **variables: Any) -> Any:
 def commands(name: str, *folders: Path) -> list[list[str]]:
     """The commands for the pods of a service, from the score.yaml of every service to the options of the task."""
     score = run("score_info", services=[{"source": str(folder)} for folder in folders], project_dir="/", namespace="x")
-    (options,) = verification.options(replace(environment(), score=score), [name], asked())["services"]
+    (options,) = verification.options(replace(environment(), score=score), {name: asked()})["services"]
     assert "readiness" in options["checks"]
     return [options[option] for option in ("break_command", "restore_command")]
 

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, NotFound, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Execute, Target
@@ -27,8 +28,10 @@ class Cluster:
 
     @property
     def uid(self) -> str:
-        """The unique ID of this cluster: the UID of kube-system."""
-        return str(self.need(NAMESPACE, None, "kube-system")["metadata"]["uid"])
+        """The unique ID of this cluster: the UID of kube-system. Empty for a user who does not see that namespace."""
+        with suppress(Denied, NotFound):
+            return str(self.need(NAMESPACE, None, "kube-system")["metadata"]["uid"])
+        return ""
 
     def need(self, kind: Kind, namespace: str | None, name: str) -> Object:
         found = self.client.get(kind, namespace, name)
@@ -84,7 +87,8 @@ class Subject:
     @property
     def images(self) -> tuple[str, ...]:
         """The images of the running containers, by digest (status.containerStatuses[].imageID)."""
-        return tuple(sorted({status["imageID"] for pod in self.pods for status in pod["status"].get("containerStatuses", [])}))
+        statuses = [status for pod in self.pods for status in pod["status"].get("containerStatuses", [])]
+        return tuple(sorted({status["imageID"] for status in statuses if "imageID" in status}))
 
     def ready_endpoints(self, cluster: Cluster) -> set[str]:
         """Return the names of the pods that the service's EndpointSlices list as ready."""

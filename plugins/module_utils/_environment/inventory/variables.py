@@ -54,7 +54,7 @@ _COMMON: Variables = {
     "aws_registry_environment": ("Common name of the environments that share a registry.", {}),
     "observability_more_namespaces": ("Namespaces to observe besides the environment's own, on an existing or shared cluster.", {"elements": "str"}),
     "promotion_checks": (
-        "Checks after a promotion, besides C(answer) and C(uptime), which always run.",
+        "Checks of each service with a route after a promotion. C(answer) and C(uptime) run for every service.",
         {"like": "evidence.checks", "default": ["network", "admission"]},
     ),
 }

@@ -233,7 +233,9 @@ class Promotion:
     def evidence(self) -> dict[str, Any]:
         """Return the options of the verification after the release."""
         planned = [] if self._pulls else list(self.progress.plan["references"])
-        return verification.options(self.settings.environment, planned, [*OF_THE_SERVICE, *self.settings.checks])
+        routed = [name for name, service in self._released().items() if service.get("url")]
+        checks = {name: [*OF_THE_SERVICE, *(self.settings.checks if name in routed else ())] for name in planned}
+        return verification.options(self.settings.environment, checks)
 
     def statements(self) -> list[dict[str, Any]]:
         """Return what the gates of the next environment ask for. An unknown verdict is not signed."""

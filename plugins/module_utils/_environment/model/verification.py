@@ -16,14 +16,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh impor
 Result = Mapping[str, Any]
 
 
-def options(environment: Environment, services: Sequence[str], checks: Collection[str]) -> dict[str, Any]:
-    """Return the options of the module ``evidence``, with those of the checks that apply to each service."""
+def options(environment: Environment, checks: Mapping[str, Collection[str]]) -> dict[str, Any]:
+    """Return the options of the module ``evidence``, with those of each service's checks that apply to it."""
     settings, gateway = environment.settings, environment.results.of("ingress")
     return {
         "kubeconfig": environment.kubeconfig,
         "namespace": settings.slipway_namespace,
         "store_namespace": environment.namespaces["store"],
-        "services": [_service(environment, name, checks) for name in services],
+        "services": [_service(environment, name, asked) for name, asked in checks.items()],
         "https_port": gateway.get("https_port") or 0,
         "ca_file": gateway.get("ca_file") or "",
         "tools": environment.tools,
