@@ -132,7 +132,7 @@ suites:
       - tests/unit/module_utils/_images/signing
       - tests/unit/roles/test_image.py
       - tests/unit/test_promotion_between_accounts.py
-    cost: 447 # measured
+    cost: 650
   unit-release:
     slow:
       - benchmarks/load

@@ -63,10 +63,11 @@ from ansible.utils.display import Display
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import as_typed, with_verbs
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import AS_VERB, DOCUMENT, SHIPS
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import AS_VERB, DOCUMENT, HANDOVER, SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import changes, document, ending, fit, lines
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.cause import cause
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.command import Command
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.handover import CLOSES, Handover
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.screen import Screen
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
@@ -106,6 +107,7 @@ class _Watched:
         self.start: Callable[[str], str] | None = None  # in place of the door, for those who type ansible-playbook
         self.last: list[str] = []  # follows the lines of all other callbacks
         self.warnings: list[str] = []
+        self.of_task: list[str] = []  # the core's lines, which may be the cause of a failure
         self._block: list[str] = []  # lines of the core wait a moment, because a table is fitted as a whole
         self._grown = 0.0
         self.foretold = False  # a line has said what a run without --check would do
@@ -154,6 +156,7 @@ class _Watched:
             self.warnings += [msg.removeprefix("[WARNING]:").strip()] if msg.startswith("[WARNING]") else []
             self.foretold = self.foretold or (lines.foretells(msg) and not msg.startswith("[WARNING]"))
             msg = with_verbs(msg, self.door, self.start) if self.advises or msg.startswith("[WARNING]") else msg
+            self.of_task += [] if args or options else [msg.removeprefix("    ")]
             self._show(msg, args, options)
 
     def _show(self, msg: str, args: Any, options: dict[str, Any]) -> None:
@@ -219,6 +222,7 @@ class CallbackModule(Default):
         self._leads = self._verb == "last" and not os.environ.get(SHIPS)  # ship names its own next steps
         self._heard: dict[str, Any] = {}
         self._summary: list[str] = []
+        self._handover = Handover()
         self._stage = self._error = ""
 
     def v2_playbook_on_start(self, playbook: Playbook) -> None:
@@ -262,6 +266,7 @@ class CallbackModule(Default):
             self._say(self._heading, _COLOURS.COLOR_HIGHLIGHT)
             self._heading = []
         self._last_task_name = task.get_name().strip()  # for the heading of a diff
+        self._watched.of_task = []
         self._watched.mutes = _module(task) == _SUMMARY or bool(self._document)  # their results say it
         self._watched.advises = _module(task) in _ADVISERS
         named, role = task.get_vars().get(lines.DOING, ""), task._role.get_name() if task._role else ""
@@ -275,6 +280,8 @@ class CallbackModule(Default):
         self._changes += found
         if (name := module.removeprefix(_OURS)) in (document.MODULES if self._document else ending.HEARD):
             self._heard[name] = values
+        if CLOSES in result.task.vars:
+            self._handover.closing = values["msg"]
         if not self._short or _shows_variable(result.task):
             super().v2_runner_on_ok(result)
             return
@@ -302,6 +309,7 @@ class CallbackModule(Default):
         text = cause(result.result)
         if not (ignore_errors or changes.WAITS in result.task.vars):
             self._error = text or "a task failed, and hides its output"
+            self._note_failure(result.task)
         if self._short and changes.WAITS in result.task.vars:
             self._waits = True
             return
@@ -313,6 +321,13 @@ class CallbackModule(Default):
             self._print_task_banner(result.task)
         said = lines.of_failure(text, result.task.get_name().removeprefix(_OURS), self.host_label(result), _origin(result))
         self._say(said, _COLOURS.COLOR_ERROR, self.get_option("display_failed_stderr"))
+
+    def _note_failure(self, task: Task) -> None:
+        door, start = (self._watched.door, self._watched.start) if self._watched else ("", None)
+        printed = self._watched.of_task if self._watched else []
+        said = [*printed, *(with_verbs(line, door, start) for line in self._error.splitlines())]
+        self._handover.failure += [line for line in said if line not in self._handover.failure]
+        self._handover.failed_module = _module(task).removeprefix(_OURS)
 
     def v2_runner_item_on_failed(self, result: CallbackTaskResult) -> None:
         if self._tells_failure(result.task) and cause(result.result) and not result.task.ignore_errors:
@@ -365,10 +380,21 @@ class CallbackModule(Default):
             warnings = self._watched.warnings if self._watched else []
             heard = {"results": self._heard, "warnings": warnings, "error": self._error if failed else ""}
             Path(self._document).write_text(json.dumps(heard, default=str), encoding="utf-8")
+        if path := os.environ.get(HANDOVER):
+            self._hand_over(Path(path), stats, failed)
         if self._watched and self._verb:
             self._watched.last = [] if self._document else list(map(printable, self._ending(stats, failed)))
         elif not self._waits:  # Ansible's recap would count a failure
             super().v2_playbook_on_stats(stats)
+
+    def _hand_over(self, path: Path, stats: AggregateStats, failed: bool) -> None:
+        handover, planned = self._handover, self._heard.get("promotion_plan", {})
+        if planned.get("brief") and not planned["stands"]:
+            handover.plan, handover.brief = planned["plan"], planned["brief"]
+        handover.failure = handover.failure if failed else []
+        handover.warnings = self._watched.warnings if self._watched else []
+        handover.statistics = stats.custom.get("_run", {})
+        path.write_text(json.dumps(vars(handover), default=str), encoding="utf-8")
 
     def _ending(self, stats: AggregateStats, failed: bool) -> list[str]:
         command, run = Command(context.CLIARGS, Path.cwd()), started()

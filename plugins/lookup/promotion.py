@@ -10,7 +10,7 @@ short_description: Return the settings of promotions, or a part of the running o
 description:
   - Reads the inventory's C(promotion_*), the options of the command line and the results of the tasks so far.
   - The terms V(settings), V(scope), V(ledger), V(signer), V(checks) and V(verdicts) serve every playbook.
-    The others serve C(promote.yml).
+    The others serve C(promote.yml) and C(ship).
   - Only Slipway's own playbooks use it, so its terms and values may change with each release.
 # Without this key, Ansible parses this text again at each use.
 options: {}
@@ -36,7 +36,7 @@ from typing import Any
 from ansible import constants
 from ansible.errors import AnsibleLookupError
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings, verification
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings, ship_needs, verification
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion import Progress, Promotion, Request
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
@@ -77,6 +77,8 @@ class LookupModule(EnvironmentLookup):
             "statements": lambda: promotion().statements(),
             "checks": lambda: verification.options(settings.environment, dict.fromkeys(given["services"], given["checks"])),
             "verdicts": lambda: verification.statements(settings.environment, given["verdicts"]),
+            "ship_secrets": lambda: ship_needs.secrets(settings.environment, str(value("service") or "")),
+            "ship_needs": lambda: ship_needs.answer(settings.environment, self._part("signer", variables, {}), **given),
             "ending": lambda: promotion().ending(),
         }
         return parts[term]()

@@ -240,6 +240,11 @@ lines:
   returned: success
   type: list
   elements: str
+brief:
+  description: The same for one screen, without the next steps. Empty without O(show).
+  returned: success
+  type: list
+  elements: str
 replaces:
   description: Reasons why this plan takes the place of the one that waited, whose approvals no longer count.
   returned: success

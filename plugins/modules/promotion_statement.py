@@ -205,7 +205,9 @@ lines:
   elements: str
   returned: success
 follows:
-  description: After an approval, the C(playbook) and C(variables) of the next approval, or of the promotion.
+  description:
+    - After an approval, the C(playbook) and C(variables) of the next approval, or of the promotion.
+    - If C(ship) has made the plan, C(shipment) has its C(environment), C(version) and C(service).
   type: dict
   returned: success
 lifted:

@@ -60,8 +60,8 @@ def test_first_version():
     passed = dict.fromkeys(("answer", "uptime", "network", "secrets", "admission"), "PASS")
     assert project.verdicts("local") == passed | {"readiness": "UNKNOWN", "observability": "UNKNOWN"}
 
-    said = types(f"./slipway local-prod ship {FIRST}")
-    assert "it still answers" in said, "the soak ends with a request"
+    types(f"./slipway local-prod ship {FIRST}")
+    assert "it still answers" in types("cat .slipway/local-prod/reports/*-ship.log"), "the soak ends with a request"
     assert serving("local-prod") == FIRST
     assert "They are healthy." in types("./slipway local-prod status --strict")
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -13,8 +14,8 @@ AS_VERB, DOCUMENT = "_SLIPWAY_VERB", "_SLIPWAY_DOCUMENT"
 """Variables for the callback ``terminal``: the run is a verb's "last" or a "part"; the file for ``--json``."""
 MONITORING = "monitoring"
 """For ``open``, the name of the pages with metrics and logs."""
-SHIPS = "_SLIPWAY_SHIP"
-"""This environment variable tells a playbook that ``ship`` runs it."""
+SHIPS, HANDOVER = "_SLIPWAY_SHIP", "_SLIPWAY_HANDOVER"
+"""``ship`` gives its playbooks its own words, as JSON, and the file for their results."""
 
 
 @dataclass(frozen=True)
@@ -121,6 +122,7 @@ _PROMOTE = {
 }
 _SHIP = {
     "service": Option("SERVICE", "promote only this service"),
+    "replace": Option("", "go on although this replaces an approved plan, or commits that the checkout lacks"),
     "wait": Option("", "also wait for approvals, and longer than ten minutes"),
     **_REQUESTER,
     "check": Option("", "change nothing; only list the steps"),
@@ -479,3 +481,9 @@ def flags(variables: Mapping[str, str]) -> list[str]:
     switches = [f"--{name}" for name in FLAGS if name != "tags" and variables.get(name) == "true"]
     tags = variables.get("tags", "")
     return [*switches, *([f"--tags={tags}"] if tags.startswith("-") else ["--tags", tags] if tags else [])]
+
+
+def ship_command(environment: str, version: str, service: str = "", requester: str = "") -> str:
+    options = {"--service": service, "--requester": requester}
+    words = [word for name, value in options.items() if value for word in (name, value)]
+    return shlex.join(["./slipway", environment, "ship", version, *words])

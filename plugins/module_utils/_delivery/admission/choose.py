@@ -74,9 +74,13 @@ def _promoting(state: ReleaseState, listed: Sequence[Listed], served: Mapping[st
     chosen = _keeping(state, listed, beside, False, [])
     taken.pin("", {name: image.partition("@")[2] for name, image in chosen.imported.items()})
     found = find_candidates(state, listed, promotion)
-    sources = {name: f"{promotion.registry}/{name}:{tag}" for name, tag in found.items()}
-    verified(state, listed, replace(promotion, sources={**promotion.sources, **sources}), taken, now)
-    return replace(_with(chosen, listed, taken), candidates=found)
+    candidates = {name: f"{promotion.registry}/{name}:{tag}" for name, tag in found.items()}
+    verified(state, listed, replace(promotion, sources={**promotion.sources, **candidates}), taken, now)
+    chosen = replace(_with(chosen, listed, taken), candidates=found)
+    # A neighbour that has never arrived needs no secret and no database yet.
+    absent = set() if state.unknown else {service.name for service in listed} - coming - served.keys()
+    sources = ["" if service.name in absent else source for service, source in zip(listed, chosen.sources, strict=True)]
+    return replace(chosen, sources=sources)
 
 
 def _returning(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:

@@ -9,13 +9,14 @@ from datetime import UTC, datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping, whole
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Remedy, check_quorum
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_quorum
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     SKEW,
     Candidate,
     Fact,
     Facts,
+    Remedy,
     Verdict,
     allow,
     deny,
@@ -101,5 +102,5 @@ DEFINITION = Gate(
     awaited=("quorum",),
     bypass="opens",
     skippable=True,
-    remedy=lambda code, _: Remedy("approve") if code == "quorum" else None,
+    remedy=lambda code: Remedy("approve") if code == "quorum" else None,
 )

@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import excuses, findings, scans, vex
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Remedy, Setting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     LONG_AGO,
@@ -27,6 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Candidate,
     Fact,
     Facts,
+    Remedy,
     Verdict,
     allow,
     deny,
@@ -41,6 +42,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.s
 GATE = "attestations"
 _NOUNS = {"scanned": "scan", "tested": "test result"}
 _OWN_TYPES = ("built", "tested", "scanned", "deployed", "verified", "promoted", "sbom", "provenance")
+_ABSENT = ("missing", "too_old")
 _OF_A_SCAN = ("scanner", "severity", "grace", "vex", "exceptions")
 
 
@@ -94,6 +96,10 @@ class _Judged:
     sample: bool = False
     coverage: Coverage = field(default_factory=Coverage)
 
+    @property
+    def is_absent(self) -> bool:
+        return any(code in _ABSENT for code, _ in self.flaws)
+
 
 def gate(part: Attestations, candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
     asked = part.asked(candidate)
@@ -107,6 +113,8 @@ def gate(part: Attestations, candidate: Candidate, facts: Facts, now: datetime) 
     code = "sample" if any(one.sample for one in judged) else "ok"
     reason = sum((one.coverage for one in judged), Coverage()).told(f"has {has}")
     verdict = deny(GATE, flaws[0][0], "; ".join(text for _, text in flaws)) if flaws else allow(GATE, reason, code)
+    absent = [required for required, one in zip(asked, judged, strict=True) if one.is_absent]
+    verdict = _with_remedy(verdict, absent, candidate, facts)
     return replace(verdict, fixes=tuple(fix for one in judged for fix in one.fixes))
 
 
@@ -118,25 +126,26 @@ def _title(required: Required) -> str:
     return f"{required.type} ({required.series})" if required.series else required.type
 
 
-def _remedy(required: Required, candidate: Candidate, facts: Facts) -> str:
+def _advice(required: Required, candidate: Candidate, facts: Facts) -> str:
     return f": run {scans.command(candidate, facts)}" if required.is_our_scan else ""
 
 
-def _next_command(code: str, reason: str) -> Remedy | None:
-    """A saved verdict has only its reason to tell which attestation it lacks."""
-    if code in ("missing", "too_old") and "slipway.platform.scan" in reason:
-        return Remedy("scan", before=True, routine=True, images=" -e image=" in reason)
-    return None
-
-
-def lacks_tests(reason: str) -> bool:
-    """Tell whether a saved verdict of this gate asks for a test result."""
-    return f"no {_NOUNS['tested']}" in reason
+def _with_remedy(verdict: Verdict, absent: Sequence[Required], candidate: Candidate, facts: Facts) -> Verdict:
+    """``absent``: the requirements whose attestation is missing or too old."""
+    verdict = replace(verdict, lacks=tuple(dict.fromkeys(required.type for required in absent)))
+    our_scans = [required for required in absent if required.is_our_scan]
+    if not our_scans:
+        return verdict
+    verdict = replace(verdict, advice=_advice(our_scans[0], candidate, facts))
+    if verdict.code not in _ABSENT:  # a scan would not open the gate
+        return verdict
+    names_images = not scans.runs_upstream(candidate, facts)
+    return replace(verdict, remedy=Remedy("scan", before=True, routine=True, images=names_images))
 
 
 def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime) -> _Judged:
     title = _title(required)
-    remedy = _remedy(required, candidate, facts)
+    remedy = _advice(required, candidate, facts)
     newest = _newest(required, facts, candidate.digest, now)
     if not newest:
         noun = _NOUNS.get(required.type, f"attestation `{required.type}`") + title.removeprefix(required.type)
@@ -268,6 +277,5 @@ DEFINITION = Gate(
     awaited=("missing",),
     bypass="opens",
     skippable=True,
-    remedy=_next_command,
     evidence=lambda part: ["scan"] if any(each.is_our_scan for each in part.required) else [],
 )

@@ -13,7 +13,16 @@ from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import expiry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Fact, Facts, Verdict, allow, moment, span
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    SKEW,
+    Candidate,
+    Fact,
+    Facts,
+    Verdict,
+    allow,
+    moment,
+    span,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 
 GATE = "bypass"
@@ -46,7 +55,7 @@ def gate(part: Bypass, candidate: Candidate, facts: Facts, now: datetime) -> Ver
     opened = read(part, candidate, facts, now)
     ignored = f"; not counted: {'; '.join(opened.ignored)}" if opened.ignored else ""
     if not opened.gates:
-        return allow(GATE, f"no bypass{ignored}", "none")
+        return replace(allow(GATE, f"no bypass{ignored}", "none"), silent=not ignored)
     told = [f"{name} by {_told(fact)}" for name, fact in sorted(opened.gates.items())]
     return allow(GATE, f"{', '.join(told)}{ignored}", "active")
 

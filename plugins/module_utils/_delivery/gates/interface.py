@@ -13,30 +13,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import peri
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Remedy, Verdict
 
 if TYPE_CHECKING:
     from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document
 
 Part = TypeVar("Part")
 Default = TypeVar("Default")
-
-
-@dataclass(frozen=True)
-class Remedy:
-    """The next command for a closed gate: a playbook, here or in the previous environment (``before``).
-
-    ``routine``: it only gathers evidence that is missing or old, so ``ship`` runs it. ``images``: it must name the images.
-    """
-
-    playbook: Literal["approve", "drill", "scan", "status", "verify"]
-    before: bool = False
-    routine: bool = False
-    images: bool = False
-
-
-LOOK_BEFORE = Remedy("status", before=True)
-"""Only the previous environment knows how the image gets there."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -60,8 +43,8 @@ class Gate(Generic[Part]):
     """The policy may list it in ``rollback.skip``."""
     bypass: Literal["never", "if listed", "opens"] = "never"
     """Whether a signed bypass opens it. "if listed": only if the policy names it in ``bypass.also``."""
-    remedy: Callable[[str, str], Remedy | None] = lambda _code, _reason: None
-    """Return the next command for a verdict that does not allow, by its code and reason."""
+    remedy: Callable[[str], Remedy | None] = lambda _code: None
+    """Return the next command for a verdict that does not allow, by its code, unless ``judge`` has set one."""
     evidence: Callable[[Part], Collection[str]] = lambda _: ()
     """Name the playbooks that each new version needs in the previous environment."""
     always: bool = False

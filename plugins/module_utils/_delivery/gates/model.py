@@ -146,10 +146,29 @@ class Facts:
 
 
 @dataclass(frozen=True)
+class Remedy:
+    """The next command for a closed gate: a playbook, here or in the previous environment (``before``).
+
+    ``routine``: it only gathers evidence that is missing or old, so ``ship`` runs it. ``images``: it must name the images.
+    """
+
+    playbook: Literal["approve", "drill", "scan", "status", "verify"]
+    before: bool = False
+    routine: bool = False
+    images: bool = False
+
+
+LOOK_BEFORE = Remedy("status", before=True)
+"""Only the previous environment knows how the image gets there."""
+
+
+@dataclass(frozen=True)
 class Verdict:
     """The answer of a gate. ``code`` is for programs, ``reason`` for people. ``next_time`` (UTC): when another try can help.
 
     ``fixes``: the findings that a team must mend, each with ``id``, ``package`` and the time at which a fix was first ``seen``.
+    ``lacks``: the types of the missing attestations. ``advice``: the part of ``reason`` that names the remedy.
+    ``silent``: the gate had nothing to judge, so a short plan leaves it out.
     """
 
     gate: str
@@ -158,10 +177,18 @@ class Verdict:
     reason: str
     next_time: datetime | None = None
     fixes: tuple[Mapping[str, str], ...] = ()
+    remedy: Remedy | None = None
+    lacks: tuple[str, ...] = ()
+    advice: str = ""
+    silent: bool = False
 
 
 def allow(gate: str, reason: str, code: str = "ok") -> Verdict:
     return Verdict(gate, "allow", code, reason)
+
+
+def nothing_to_judge(gate: str, reason: str) -> Verdict:
+    return Verdict(gate, "allow", "ok", reason, silent=True)
 
 
 def deny(gate: str, code: str, reason: str) -> Verdict:

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     allow,
     deny,
     moment,
+    nothing_to_judge,
     short,
     unknown,
 )
@@ -60,7 +61,7 @@ def gate(part: Rejected, candidate: Candidate, facts: Facts, now: datetime) -> V
     if why := facts.why_unknown(FACTS, candidate.digest):
         return unknown(GATE, f"whether {short(candidate.digest)} is rejected", why)
     lifted = [f"was {told(fact)}; lifted at {moment(lift.time)} by {lift.by}: {lift.predicate['reason']}" for fact, lift in found if lift]
-    return allow(GATE, "; ".join(lifted), LIFTED) if lifted else allow(GATE, "not rejected")
+    return allow(GATE, "; ".join(lifted), LIFTED) if lifted else nothing_to_judge(GATE, "not rejected")
 
 
 def judged(part: Rejected, facts: Facts, digest: str, environments: Iterable[str] | None) -> list[tuple[Fact, Fact | None]]:

@@ -12,13 +12,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.sc
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Remedy, Setting
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     DRILLS,
     SKEW,
     Candidate,
     Fact,
     Facts,
+    Remedy,
     Verdict,
     allow,
     deny,
@@ -126,5 +127,5 @@ DEFINITION = Gate(
     judge=gate,
     awaited=(*_LACKING, *_BAD),
     bypass="opens",
-    remedy=lambda code, _: Remedy("drill", routine=code in _LACKING) if code in (*_LACKING, *_BAD) else None,
+    remedy=lambda code: Remedy("drill", routine=code in _LACKING) if code in (*_LACKING, *_BAD) else None,
 )

@@ -32,10 +32,14 @@ _LISTED = 10
 _SCAN = "ansible-playbook slipway.platform.scan -i"  # works in a project and in a checkout
 
 
+def runs_upstream(candidate: Candidate, facts: Facts) -> bool:
+    running = facts.releases.get(candidate.upstream)
+    return running is not None and running.digest == candidate.digest
+
+
 def command(candidate: Candidate, facts: Facts) -> str:
     """Return the command that scans a candidate. It names the image unless that runs in the previous environment."""
-    running = facts.releases.get(candidate.upstream)
-    named = "" if running and running.digest == candidate.digest else f" -e image={candidate.source}"
+    named = "" if runs_upstream(candidate, facts) else f" -e image={candidate.source}"
     return f"{_SCAN} {candidate.upstream or candidate.environment}{named}"
 
 

@@ -15,9 +15,10 @@ from datetime import UTC, datetime, timedelta
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span, covered
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact, period
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import LOOK_BEFORE, Gate, Setting, check_upstream
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
+    LOOK_BEFORE,
     RELEASES,
     Candidate,
     Fact,
@@ -171,6 +172,6 @@ DEFINITION = Gate(
     awaited=("not_verified", "not_running", END_UNKNOWN, NO_ANSWER),
     passed_before=("not_verified", "not_running", "soaking", ASLEEP, END_UNKNOWN, "replaced"),
     bypass="opens",
-    remedy=lambda code, reason: LOOK_BEFORE if code in ("not_running", "replaced") else verified.remedy(code, reason),
+    remedy=lambda code: LOOK_BEFORE if code in ("not_running", "replaced") else verified.remedy(code),
     evidence=lambda _: ["verify"],
 )

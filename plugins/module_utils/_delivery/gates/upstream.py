@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import LOOK_BEFORE, Gate, check_upstream
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
+    LOOK_BEFORE,
     RELEASES,
     SKEW,
     Candidate,
@@ -76,5 +77,5 @@ DEFINITION = Gate(
     passed_before=("skipped",),
     always=True,
     bypass="opens",
-    remedy=lambda code, _: LOOK_BEFORE if code == "skipped" else None,
+    remedy=lambda code: LOOK_BEFORE if code == "skipped" else None,
 )

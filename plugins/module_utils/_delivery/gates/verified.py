@@ -10,13 +10,14 @@ from datetime import datetime, timedelta
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Remedy, check_upstream
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, check_upstream
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
     FACTS,
     SKEW,
     Candidate,
     Fact,
     Facts,
+    Remedy,
     Verdict,
     allow,
     deny,
@@ -91,7 +92,7 @@ def coverage(fact: Fact) -> Coverage:
     return Coverage.of(*(fact.predicate.get("examined") or ()), without=fact.predicate.get("unexamined") or ())
 
 
-def remedy(code: str, _reason: str) -> Remedy | None:
+def remedy(code: str) -> Remedy | None:
     """After a failure, a person decides whether to verify again."""
     if code in ("not_verified", "too_old", "end_unknown", "no_answer", "verification_failed"):
         return Remedy("verify", before=True, routine=code != "verification_failed")

@@ -47,11 +47,18 @@ class Folder:
                 return list(registry.tags(repository))
         return []
 
-    def facts(self, service: str, digest: str, environment: str, kind: str, trust: Trust | None) -> list[Fact]:
-        """Return an environment's statements of a type, oldest first. Without ``trust``, those of any signer."""
+    def facts(
+        self,
+        service: str,
+        digest: str,
+        environment: str | None,
+        kind: str,
+        trust: Trust | None,
+    ) -> list[Fact]:
+        """Return the statements of a type, oldest first. None stands for any environment, or any signer."""
         uri = statements.predicate_type(kind)
         found = attached.read_types(*self.place(service), Digest.parse(digest), uri.__eq__, trust).statements
-        own = (each for each in statements.facts(found) if (each.type, each.environment) == (kind, environment))
+        own = (each for each in statements.facts(found) if each.type == kind and environment in (None, each.environment))
         return sorted(own, key=lambda each: each.time)
 
 

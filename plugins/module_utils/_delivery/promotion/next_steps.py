@@ -12,8 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals, same_person
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import LOOK_BEFORE, Remedy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment, short
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import LOOK_BEFORE, Remedy, moment, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
@@ -99,8 +98,10 @@ def _place(saved: Saved, run: Run) -> str:
 
 
 def remedy(verdict: Mapping[str, Any]) -> Remedy | None:
+    if "remedy" in verdict:
+        return Remedy(**verdict["remedy"])
     if gate := _GATES.get(verdict["gate"]):
-        return gate.remedy(verdict["code"], verdict["reason"])
+        return gate.remedy(verdict["code"])
     return LOOK_BEFORE if verdict["code"] == "not_built" else None
 
 

@@ -105,10 +105,20 @@ class Plan:
 
 
 @dataclass(frozen=True)
+class Shipment:
+    """The words of the ``ship`` that has asked for a promotion. ``environment``: the last one of its route."""
+
+    environment: str
+    version: str
+    service: str = ""
+
+
+@dataclass(frozen=True)
 class Saved:
     """A saved plan with its verdicts at that time. ``created``: RFC 3339. Each list contains dictionaries with a ``service``.
 
     ``commit``: the one that a pipeline promotes, "" for other requests; None in plans of releases that kept none in the environment.
+    ``uncommitted``: the files of the settings that differed from the last commit.
     """
 
     plan: Plan
@@ -118,6 +128,8 @@ class Saved:
     approvals: Sequence[Mapping[str, Any]] = ()
     effects: Sequence[Mapping[str, Any]] = ()
     commit: str | None = None
+    shipment: Shipment | None = None
+    uncommitted: Sequence[str] = ()
 
     def fits(self, commit: str) -> bool:
         """Tell whether the plan may be that of a commit. Either hash may be shortened, or unknown."""
@@ -128,7 +140,9 @@ class Saved:
 def document(saved: Saved) -> dict[str, Any]:
     """Return the plan as a JSON value: its content, and the values that the hash does not cover."""
     beside = {name: list(getattr(saved, name)) for name in _JUDGED}
-    commit = {} if saved.commit is None else {"commit": saved.commit}
+    commit: dict[str, Any] = {} if saved.commit is None else {"commit": saved.commit}
+    beside |= {"uncommitted": list(saved.uncommitted)} if saved.uncommitted else {}
+    commit |= {"shipment": asdict(saved.shipment)} if saved.shipment else {}
     return {**saved.plan.content, "hash": saved.plan.hash, "created": saved.created, "outcome": saved.outcome, **commit, **beside}
 
 
@@ -156,6 +170,8 @@ def parse(value: Any, path: str) -> Saved:
         plan = replace(plan, provisions=Provisions(**value["provisions"]) if "provisions" in value else None, sent=value.get("sent"))
         plan = replace(plan, way_back=value.get("way_back"))
         saved = Saved(plan, value["created"], value["outcome"], **{name: value[name] for name in _JUDGED}, commit=value.get("commit"))
+        shipment = Shipment(**value["shipment"]) if "shipment" in value else None
+        saved = replace(saved, shipment=shipment, uncommitted=tuple(value.get("uncommitted", ())))
         held = value["hash"]
     except (KeyError, TypeError) as error:
         raise InvalidInput(f"{path} is not a plan: {type(error).__name__}: {error}", plan=path) from None

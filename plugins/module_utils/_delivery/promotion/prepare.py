@@ -8,7 +8,7 @@ import difflib
 import json
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -94,7 +94,7 @@ class Prepared:
     ``images``: the images to copy. ``references`` and ``releases`` (with the version): the images to release, by service. ``changed``: the plan was saved
     to a file. ``built``: every source exists. ``replaces``: why this plan takes the place of the one that waited, whose approvals no longer count.
     ``waits``: only time, people or other jobs keep the promotion from going on. ``denials``: the other reasons.
-    ``lines``: the plan for people, with all details but the manifests.
+    ``lines``: the plan for people, with all details but the manifests. ``brief``: the same for one screen.
     """
 
     plan: dict[str, Any]
@@ -117,6 +117,7 @@ class Prepared:
     waits: bool = False
     denials: tuple[str, ...] = ()
     lines: tuple[str, ...] = ()
+    brief: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -161,9 +162,15 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     stands = _may_stand(request, verdicts) and _stands(today, here)
     if stands and request.begun and _was_carried_out(request.begun.plan, today, recorded):
         return _recorded(request.begun)
-    made = _prepared(plan, verdicts, judged, effects, request.commit, now)
+    made = _prepared(plan, verdicts, judged, effects, _commit_of(plan, request, held), now)
     replaces = differs if not since and _has_waited(request, held, recorded) else ()
     return replace(made, changed_since=since, stands=stands, replaces=replaces)
+
+
+def _commit_of(plan: Plan, request: Request, held: Saved | None) -> str:
+    """A person who carries out the plan of a pipeline or of ``ship`` names no commit, but its record needs one."""
+    held_commit = held.commit if held and plan is held.plan else ""
+    return request.commit or held_commit or ""
 
 
 def _look(request: Request, policy: Policy, trust: Trust) -> dict[str, Environment]:
@@ -418,7 +425,14 @@ def _recorded(saved: Saved) -> Prepared:
 def _verdict(service: str, verdict: Verdict) -> dict[str, Any]:
     next_time = stamp(verdict.next_time) if verdict.next_time else ""
     told = {"service": service, "gate": verdict.gate, "outcome": verdict.outcome, "code": verdict.code, "reason": verdict.reason, "next_time": next_time}
-    return {**told, "fixes": list(verdict.fixes)} if verdict.fixes else told
+    optional = {
+        "fixes": list(verdict.fixes),
+        "remedy": verdict.remedy and asdict(verdict.remedy),
+        "lacks": list(verdict.lacks),
+        "advice": verdict.advice,
+        "silent": verdict.silent,
+    }
+    return told | {name: value for name, value in optional.items() if value}
 
 
 def _images(plan: Plan) -> tuple[dict[str, Any], ...]:

@@ -30,10 +30,8 @@ Commits = Mapping[str, str]
 _FEW = 4
 _MEANING = {"allow": Verdict.GOOD, "deny": Verdict.BAD, "defer": Verdict.NOT_YET}
 _WRITTEN = re.compile(r"(\w+) (?:\S+/)?(\S+) \((created|updated|deleted)\)")
-_SILENT = (("stop", "not stopped"), ("rejected", "not rejected"), ("bypass", "no bypass"))
 _BY_STATEMENTS = ("verified", "attestations", "signatures", "restored")
 _FILES = re.compile(r" \(/[^()]*\)")  # the examples of what a scan has not examined
-_SCAN = re.compile(r": run ansible-playbook slipway\.platform\.scan [^;]*")
 
 
 def keep(prepared: Prepared, path: Path) -> Prepared:
@@ -68,7 +66,7 @@ def planned(saved: Saved, known: Commits, whole: bool = False) -> list[str]:
     """Return the plan for an approver. ``whole``: with all details."""
     asked = f"The gates at {moment(timestamps.parse(saved.created))}; the promotion asks them again:"
     details = [*_effects(saved), *difference(saved.plan)] if whole else []
-    return [*details, *_summary(saved.plan, known, whole), asked, *_gates(saved, whole), _hash(saved.plan)]
+    return [*details, *_summary(saved, known, whole), asked, *_gates(saved, whole), *_uncommitted(saved), _hash(saved.plan)]
 
 
 def lines(
@@ -84,9 +82,9 @@ def lines(
     replaces, count = ("would replace", "would no longer count") if check_mode else ("replaces", "no longer count")
     replaced = f"This plan {replaces} the one that waited, whose approvals {count}: {'; '.join(prepared.replaces)}"
     return [
-        *(_summary(saved.plan, known, whole, _repairs(saved.plan, previewed)) if prepared.built and not settled else _services(saved.plan, {}, known)),
+        *(_summary(saved, known, whole, _repairs(saved.plan, previewed)) if prepared.built and not settled else _services(saved, {}, known)),
         *(_effects(saved) if whole else ()),
-        *([] if settled else _gates(saved, whole)),
+        *([] if settled else [*_gates(saved, whole), *_uncommitted(saved)]),
         *(f"not counted: {text}" for text in _ignored(prepared.ignored, saved, whole)),
         *([replaced] if prepared.replaces else []),
         f"plan {prepared.hash}: {settled}" if settled else _hash(saved.plan),
@@ -121,11 +119,16 @@ def _meaning(verdict: Mapping[str, Any]) -> Verdict:
     return Verdict.UNKNOWN if verdict["code"] in waiting.NO_ANSWER else _MEANING[verdict["outcome"]]
 
 
+def _uncommitted(saved: Saved) -> list[str]:
+    return [f"No commit has these files as they are: {summary.some(saved.uncommitted)}"] if saved.uncommitted else []
+
+
 def _hash(planned: Plan) -> str:
     return f"plan {planned.hash}"
 
 
-def _summary(planned: Plan, known: Commits, whole: bool, repairs: Sequence[str] = ()) -> list[str]:
+def _summary(saved: Saved, known: Commits, whole: bool, repairs: Sequence[str] = ()) -> list[str]:
+    planned = saved.plan
     pairs = sent.pairs(planned.manifests) if planned.sent else []
     if planned.sent:
         count = f"{len(pairs)} object{'' if len(pairs) == 1 else 's'}"
@@ -133,18 +136,21 @@ def _summary(planned: Plan, known: Commits, whole: bool, repairs: Sequence[str] 
     else:
         rows = [("manifests", f"{len(planned.manifests.splitlines())} lines, without a summary in a plan of this kind; --diff shows them")]
     rows += [("besides", f"{summary.some(repairs)}: the cluster differs from the last release; approvals don't cover that")] if repairs else []
-    return [*_services(planned, summary.versions_before(pairs), known), *_indented([*_way_back(planned), *rows, *_provisioning(planned, whole)])]
+    return [*_services(saved, summary.versions_before(pairs), known), *_indented([*_way_back(planned), *rows, *_provisioning(planned, whole)])]
 
 
 def _indented(rows: Sequence[Sequence[str]]) -> list[str]:
     return [f"  {line}" for line in table.lines((), rows)]
 
 
-def _services(planned: Plan, versions: Mapping[str, str], known: Commits) -> list[str]:
+def _services(saved: Saved, versions: Mapping[str, str], known: Commits) -> list[str]:
+    planned = saved.plan
+    # An image names the last commit that changed it. The settings may come from a later one.
+    shipped = f" for commit {saved.commit[:12]}" if saved.commit else ""
     origin = f" from {planned.upstream}" if planned.upstream else ""
     kind = "Rollback in" if all(change.rollback for change in planned.changes) else f"Promotion{origin} to"
     rows = [_service(change, versions.get(change.service, ""), planned.state.running.get(change.service, ""), known) for change in planned.changes]
-    return [f"{kind} {planned.environment}, requested by {planned.requester}:", *_indented(rows)]
+    return [f"{kind} {planned.environment}, requested by {planned.requester}{shipped}:", *_indented(rows)]
 
 
 def _service(change: Change, version: str, running: str, known: Commits) -> tuple[str, ...]:
@@ -199,7 +205,7 @@ def _few(texts: Sequence[str], most: int, whole: bool) -> list[str]:
 def _gates(saved: Saved, whole: bool) -> list[str]:
     """Return a line for each answer of a gate that says something. It names services only if their reasons differ."""
     answers: dict[str, dict[str, dict[str, list[str]]]] = {}
-    for one in (one for one in saved.verdicts if whole or (one["gate"], one["reason"]) not in _SILENT):
+    for one in (one for one in saved.verdicts if whole or not one.get("silent")):
         reason = _reason(saved.plan, one)
         reason = reason if whole or one["outcome"] != "allow" else _FILES.sub("", reason)
         answers.setdefault(one["gate"], {}).setdefault(_word(one), {}).setdefault(reason, []).append(one["service"])
@@ -214,7 +220,8 @@ def _word(verdict: Mapping[str, Any]) -> str:
 def _reason(planned: Plan, verdict: Mapping[str, Any]) -> str:
     """Return the reason without the service's digest, so that equal answers are equal. The command of a scan comes with the next steps."""
     digest = next((change.digest for change in planned.changes if change.service == verdict["service"]), "")
-    reason = _SCAN.sub("", verdict["reason"]).replace(f" as {short(digest)} ", " ")  # a build has no version
+    reason: str = verdict["reason"].replace(verdict.get("advice", ""), "")
+    reason = reason.replace(f" as {short(digest)} ", " ")  # a build has no version
     return re.sub(rf"(?<!@){re.escape(short(digest))}\b", "the image", reason) if digest else reason
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import asdict, replace
 from datetime import datetime
 from functools import partial
 from pathlib import Path
@@ -92,7 +92,7 @@ def _counted(done: attest.Result, read: Callable[[], Quorum | None], saved: plan
         quorum = read()
     except SlipwayError as error:
         return replace(done, warnings=[f"signed, but the number of approvals is unknown: {error.message}"])
-    return replace(done, lines=[*_left(saved, quorum)], follows=_follows(saved.plan, quorum, params)) if quorum else done
+    return replace(done, lines=[*_left(saved, quorum)], follows=_follows(saved, quorum, params)) if quorum else done
 
 
 def _left(saved: plan.Saved, quorum: Quorum) -> Iterator[str]:
@@ -103,8 +103,9 @@ def _left(saved: plan.Saved, quorum: Quorum) -> Iterator[str]:
         yield f"the promotion also waited for: {', '.join(closed)}"
 
 
-def _follows(planned: plan.Plan, quorum: Quorum, params: Params) -> dict[str, Any]:
+def _follows(saved: plan.Saved, quorum: Quorum, params: Params) -> dict[str, Any]:
     """Name the plan as the approver has, and repeat the options that its hash covers."""
+    planned = saved.plan
     named, (first, *more) = params["approve"]["named"] or {}, planned.changes
     back = planned.way_back or {}
     service = back.get("service", "" if more or len(params["services"]) < 2 else first.service)
@@ -112,7 +113,8 @@ def _follows(planned: plan.Plan, quorum: Quorum, params: Params) -> dict[str, An
     if len(quorum.given) < quorum.needed:
         return {"playbook": "approve", "variables": which | {"signer": quorum.others[0]}} if quorum.others else {}
     which |= {"service": service, "rollback": first.rollback or None} if "version" in which else {}
-    return {"playbook": "promote", "variables": which | {"provision": bool(planned.provisions) or None}}
+    promotion = {"playbook": "promote", "variables": which | {"provision": bool(planned.provisions) or None}}
+    return promotion | ({"shipment": asdict(saved.shipment)} if saved.shipment else {})
 
 
 def _of_a_version(params: Params, now: datetime, check_mode: bool, progress: Progress) -> attest.Result:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import replace
 from functools import cache, partial
@@ -15,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Registries, access
@@ -28,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     copy_preview,
     drills,
     images,
+    inputs,
     last_verdict,
     ledger,
     named,
@@ -59,6 +62,7 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         named.check_request(params["named"], request, entries)
     with Registries(reached) as connect:
         prepared = prepare.prepare(request, connect, utc_now())
+        prepared = _with_origin(prepared, params, started)
         saved = plan.parse(prepared.plan, "the plan")
         commits = report.commits(saved.plan, connect) if params["show"] else {}
     if request.resume and (request.kept is None or request.kept.stopped):
@@ -74,12 +78,25 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         approvals = policy.load(request.policy).part(Approvals)
         run = next_steps.Run(started, approvals, bool(kept) and not check_mode, params["save"] or "", check_mode, ambiguous)
         last = next_steps.ending(prepared, saved, replace(run, ships=SHIPS in os.environ))
-        prepared = replace(prepared, lines=(*shown(whole=True), *last))
+        prepared = replace(prepared, lines=(*shown(whole=True), *last), brief=tuple(shown()))
         # Ansible shows the differences of a dry run itself.
         manifests = [] if report.is_dry_run(request.manifests) else report.difference(saved.plan)
         for line in (*manifests, *prepared.lines) if params["details"] else (*shown(), *last):
             progress(line)
     return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
+
+
+def _with_origin(prepared: prepare.Prepared, params: Mapping[str, Any], started: Started) -> prepare.Prepared:
+    """Note who has asked, and which settings no commit has. The plan's hash covers neither."""
+    saved = plan.parse(prepared.plan, "the plan")
+    if SHIPS in os.environ:  # it has checked the commit itself
+        shipment = plan.Shipment(**read_json(os.environ[SHIPS], SHIPS))
+        saved = replace(saved, shipment=shipment)
+    elif params["show"] and not prepared.recorded:
+        inventories = [started.folder / name for name in started.inventories]
+        settings = inputs.of_settings(started.folder, [*inventories, Path(params["policy"])])
+        saved = replace(saved, uncommitted=inputs.uncommitted(started.folder, settings))
+    return replace(prepared, plan=plan.document(saved))
 
 
 def _explained(prepared: prepare.Prepared, saved: plan.Saved) -> prepare.Prepared:

@@ -89,6 +89,7 @@ class Waiting:
         begun = None
         if before and before.saved.plan.hash == saved.plan.hash:
             begun, saved = before.begun, replace(saved, commit=_commit(before.saved, saved))
+            saved = replace(saved, shipment=saved.shipment or before.saved.shipment)
         if saved.outcome == "allow" and (begun is None or (before and before.stopped)):
             begun = max((revision.number for revision in self._revisions()), default=0)
         if before and (begun, plan.document(replace(saved, created=before.saved.created))) == (before.begun, plan.document(before.saved)):

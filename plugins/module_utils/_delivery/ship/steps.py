@@ -13,6 +13,7 @@ class Step:
     """``takes``: the variables that each run gives. ``then``: the evidence for the next environment.
 
     ``quick``: further variables if a person waits for the step. ``queues``: a pipeline waits in line for the Lease.
+    ``takes_service``: it can be limited to one service.
     """
 
     playbook: str
@@ -22,6 +23,7 @@ class Step:
     then: tuple[str, ...] = ()
     quick: Mapping[str, str] = field(default_factory=dict)
     queues: bool = False
+    takes_service: bool = False
 
 
 STEPS: Mapping[str, Step] = {
@@ -32,7 +34,7 @@ STEPS: Mapping[str, Step] = {
     "make": Step("build_order", "build the ordered images", ("path",)),
     "rollout": Step("rollout", "go on with the rollout", queues=True),
     "scan": Step("scan", "scan the images", fixed={"services_only": "true"}),
-    "verify": Step("verify", "verify the services", quick={"rollout": "false"}, queues=True),
+    "verify": Step("verify", "verify the services", quick={"rollout": "false"}, queues=True, takes_service=True),
     # A promotion verifies by itself. The next environment trusts no scan from before this one.
     "promote": Step(
         "promote",
@@ -40,6 +42,7 @@ STEPS: Mapping[str, Step] = {
         ("version", "candidate", "requester", "commit"),
         {"provision": "true"},
         then=("scan",),
+        takes_service=True,
     ),
     "drill": Step("drill", "prove the backups"),
 }

@@ -73,6 +73,7 @@ STAGES: Mapping[str, Stage] = {
     "dump": replace(_QUICK, asleep="stops", titled=True, any_role=False),
     **dict.fromkeys(("bypass", "reject"), replace(_QUICK, signs="person")),
     "approve": replace(_QUICK, signs="person", lists_plans=True),
+    "ship_needs": _QUICK,
     "waiting": replace(_QUICK, lists_plans=True),
     "status": replace(_REPORT, any_role=True),
     **dict.fromkeys(("audit", "costs"), _REPORT),

@@ -15,11 +15,11 @@ from itertools import accumulate
 from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.git import answers as _answers
+from ansible_collections.slipway.platform.plugins.module_utils._clients.git import run as _git
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
 
-_DEADLINE = 60.0
 _TAG_DIGITS = 12
 _NEVER_COMMITTED = 315532800
 """Time of files that no commit has: 1980, the earliest that ZIP files and thereby Python packages can have."""
@@ -282,14 +282,6 @@ def _in_git(path: Path) -> bool:
     return _answers(path, "rev-parse", "--show-toplevel")
 
 
-def _answers(path: Path, *arguments: str) -> bool:
-    try:
-        _git(path, *arguments)
-    except CommandFailed:
-        return False
-    return True
-
-
 def _url(path: Path) -> str:
     """Return the URL of the remote repository without credentials; "" if there is none."""
     try:
@@ -300,9 +292,3 @@ def _url(path: Path) -> str:
     if parts.scheme in ("http", "https", "ssh", "git"):
         return urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
     return url if re.fullmatch(r"[\w.-]+@[\w.-]+:.*", url) else ""
-
-
-def _git(path: Path, *arguments: str) -> str:
-    # With sudo, the checkout may belong to another user. Do not start a file system monitor that its configuration names.
-    settings = ["-c", "safe.directory=*", "-c", "core.fsmonitor=false", "-c", "core.quotepath=off"]
-    return _command.run([_command.find("git", "git"), *settings, "-C", str(path), *arguments], deadline=_DEADLINE).stdout

@@ -96,10 +96,10 @@ class Cache:
         folder = self.project / self.inventory
         settings = sorted(each for each in os.environ.items() if each[0].startswith("ANSIBLE_") or each[0] == "HOME")
         try:
-            own = {path.relative_to(folder): read_file(path, INVENTORY) for path in _below(folder)}
+            own = {path.relative_to(folder): read_file(path, INVENTORY) for path in files_below(folder)}
             others = [*self._configurations(), ROOT / "MANIFEST.json", *(self.project / each for each in sources)]
             others += [Path(self.program)] if self.program else []
-            contents = [(path, read_file(path, KEPT)) for each in others for path in _below(each)]
+            contents = [(path, read_file(path, KEPT)) for each in others for path in files_below(each)]
             open_to_all = self.project.stat().st_mode & stat.S_IWOTH  # Ansible then ignores its ansible.cfg
         except _UNREADABLE:
             return ""
@@ -123,21 +123,21 @@ def _is_dynamic(path: Path, content: bytes) -> bool:
     return "vars_plugins" in path.parts or bool(_DYNAMIC.search(content))
 
 
-def _below(path: Path, above: Sequence[Path] = ()) -> Iterator[Path]:
+def files_below(path: Path, above: Sequence[Path] = ()) -> Iterator[Path]:
     """Yield a file, or the files of a folder as Ansible finds them: behind links, too, but without hidden ones."""
     if path.is_file():
         yield path
     elif path.is_dir() and path.resolve() not in above:
         for each in sorted(path.iterdir()):
             if not each.name.startswith("."):
-                yield from _below(each, [*above, path.resolve()])
+                yield from files_below(each, [*above, path.resolve()])
 
 
 def written_services(inventory: Path) -> list[str]:
     """Return the names in the first list ``slipway_services`` that has some. This evaluates no template, and skips files that it can't read."""
     from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse_all
 
-    for path in sorted(_below(inventory), key=lambda each: "host_vars" not in each.parts):
+    for path in sorted(files_below(inventory), key=lambda each: "host_vars" not in each.parts):
         with suppress(*_UNREADABLE):
             text = read_text(path, INVENTORY)
             documents = parse_all(text, str(path), INVENTORY, ("!vault", "!unsafe"))[0] if "slipway_services" in text else []

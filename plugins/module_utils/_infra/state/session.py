@@ -12,7 +12,7 @@ import sys
 import tempfile
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 from typing import Any, TextIO
@@ -35,7 +35,7 @@ _CONFIRM = "--confirm {} right after the verb"
 def show(text: str, stream: TextIO | None = None) -> bool:
     """Print to standard output or ``stream``. If its reader has ended, return False, and go on as a playbook does."""
     try:
-        print(text, file=stream, flush=True)
+        print(f"{text}\n", end="", file=stream, flush=True)  # one write, since threads may print at once
     except OSError as error:
         os.dup2(os.open(os.devnull, os.O_WRONLY), (stream or sys.stdout).fileno())
         if not (stream or isinstance(error, BrokenPipeError)):
@@ -81,6 +81,7 @@ class EnvironmentSession:
     confirm: str | None
     progress: Progress = lambda _line: None
     limited: str = ""
+    _read_note: inventory_cache.Note | None = field(default=None, init=False, compare=False)
 
     def playbook(self, name: str, variables: Mapping[str, str]) -> list[str]:
         """Return the command for a playbook, to be run in the project. Ansible would evaluate the variables as templates, unless they are marked."""
@@ -89,8 +90,13 @@ class EnvironmentSession:
 
     @cached_property
     def note(self) -> inventory_cache.Note:
+        return self._read_note or self.read_note()
+
+    def read_note(self) -> inventory_cache.Note:
+        """Threads call this: in Python 3.11, all instances share the lock of a cached property."""
         cache = inventory_cache.Cache(self.project, self.inventory, self.ansible)
-        return cache.read() or cache.renew(self._ask_ansible)
+        self._read_note = cache.read() or cache.renew(self._ask_ansible)
+        return self._read_note
 
     def _ask_ansible(self) -> inventory_cache.Note:
         self.progress(f"reading the inventory {self.inventory}")

@@ -224,9 +224,9 @@ def _add_prod(place: EnvironmentSession, _line: Line) -> int:
 
 
 def _ship(place: EnvironmentSession, line: Line) -> int:
-    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import run
+    from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import verb
 
-    return run.ship(place, line)
+    return verb.ship(place, line)
 
 
 def _key(place: EnvironmentSession, line: Line) -> int:

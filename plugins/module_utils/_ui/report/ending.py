@@ -8,6 +8,8 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
+
 Result = Mapping[str, Any]
 HEARD = ("environment_status", "promotion_plan", "promotion_statement", "promotion_waiting", "summary")
 """The modules whose last results decide on the ending."""
@@ -70,6 +72,8 @@ def following(run: Ended, door: str, command: Callable[..., str]) -> list[str]:
     if run.check_mode and not run.heard.get("promotion_plan", {}).get("stands"):
         return [f"Next: {run.foretold}"] if run.foretold.startswith(door) else []
     if step := run.heard.get("promotion_statement", {}).get("follows"):
+        if shipment := step.get("shipment"):
+            return [f"Next: {ship_command(**shipment)}"]
         return [f"Next: {command(step['playbook'], **step['variables'])}"]
     if run.playbook == "waiting" and (waiting := run.heard.get("promotion_waiting", {}).get("promotions")):
         return [f"Next: {command('approve', version=waiting[0]['version'], check=True)}  # shows its plan"]

@@ -22,6 +22,18 @@ def path_of(state: Path, playbook: str, began: datetime) -> Path:
     return state / _FOLDER / f"{began:%Y-%m-%dT%H%M%SZ}-{playbook}.html"
 
 
+def path_of_shipment(state: Path, began: datetime) -> Path:
+    return path_of(state, "ship", began).with_suffix(".log")
+
+
+def make_room(path: Path) -> None:
+    """Create the folder of a shipment's report, and remove the oldest such reports."""
+    files.make_state_folder(path.parent.parent)
+    path.parent.mkdir(mode=0o700, exist_ok=True)
+    for old in sorted(path.parent.glob("[0-9]*Z-ship.log"))[: 1 - KEPT]:
+        old.unlink(missing_ok=True)
+
+
 def path_of_board(state: Path) -> Path:
     return state / _FOLDER / BOARD
 

@@ -1,48 +1,41 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the steps of a route one after the other, gather what the gates ask for, and wait or stop where they say so."""
+"""Check a route, and run its steps one after the other. Gather what the gates ask for; wait or stop where they say."""
 
 from __future__ import annotations
 
 import os
-import shlex
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import ExitStack, suppress
-from dataclasses import dataclass, field
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from pathlib import Path
-from typing import Any, NoReturn
+from typing import NoReturn
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SHIPS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import listed
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import lacks_tests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import next_steps
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import NAME, Route, Task
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs, next_steps, plan
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import naming, obstacles, tasks
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.closed import ClosedGate, closed_gates, names_of
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs, Obstacle
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Hop, Route
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.steps import STEPS
-from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.tasks import NAME, Remaining, Task
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import interrupted, programs
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import tell
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import countdown
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.stops import Stop, is_followed, way_to
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments, needs
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.display import Display
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Ran, Runner
 
 PERSON, TIME = 2, os.EX_TEMPFAIL
+"""The exit statuses if a person must act, and if only time must pass."""
 PATIENCE = timedelta(minutes=10)
 _PAUSE = timedelta(seconds=20)
 _LONGEST_SILENCE = timedelta(minutes=30)
-Verdict = Mapping[str, Any]
 
 
 class _Ended(Exception):
@@ -50,263 +43,386 @@ class _Ended(Exception):
         self.status = status
 
 
-def ship(place: EnvironmentSession, line: Line) -> int:
-    if not any(line.words):
-        raise InvalidInput(f"ship needs VERSION, as in: ./slipway {line.environment} ship v1.1.0")
-    options = {name: line.options.get(name, "") for name in ("service", "requester", "verbose", "wait")}
-    with ExitStack() as stack:
-        return _shipment(place, line.words[0], options, stack).run("check" in line.options)
+@dataclass(frozen=True)
+class Options:
+    """``wait``: also for approvals, and without a limit."""
+
+    service: str = ""
+    requester: str = ""
+    verbose: str = ""
+    wait: bool = False
+    replace: bool = False
+    check: bool = False
+
+    @classmethod
+    def of(cls, given: Mapping[str, str]) -> Options:
+        return cls(
+            service=given.get("service", ""),
+            requester=given.get("requester", ""),
+            verbose=given.get("verbose", ""),
+            wait="wait" in given,
+            replace="replace" in given,
+            check="check" in given,
+        )
 
 
-def _shipment(place: EnvironmentSession, version: str, options: Mapping[str, str], stack: ExitStack) -> Shipment:
-    note = place.note
-    items = [{"name": name, "source": score} for name, score in zip(note.services, note.scores, strict=True)]
-    services, asked = listed(items, place.project), options["service"] and place.service(options["service"])
-    names = [each.name for each in services if each.built and asked in ("", each.name)]
-    if not names:
-        start = f"{asked} is not" if asked else "no service is"
-        raise InvalidInput(f"{start} built from source, so it has no versions")
-    stops, policies = way_to(place, stack)
-    untested = [each.name for each in services if each.name in names and not each.names_tests]
-    checked_out = commit.checked_out(place.project, services)
-    route = Route(version, checked_out, names, stops, policies, not is_followed(place), untested)
-    return Shipment(route, {each.name: each for each in stops}, options)
+@dataclass(frozen=True)
+class _Waiting:
+    """A promotion that has found closed gates. ``brief``: its plan for people."""
 
-
-def _gates(verdicts: Sequence[Verdict]) -> str:
-    return ", ".join(dict.fromkeys(each["gate"] for each in verdicts))
-
-
-def _lacks_signature(verdict: Verdict) -> bool:
-    """Only a build signs an image and its tests."""
-    return verdict["code"] in ("signature_missing", "missing") and next_steps.remedy(verdict) is None
-
-
-def _say(*lines: str) -> None:
-    tell(map(printable, lines))
+    task: Task
+    hop: Hop
+    saved: plan.Saved
+    brief: Sequence[str]
+    gates: Sequence[ClosedGate]
 
 
 @dataclass
 class Shipment:
-    """``options``: those of the verb. ``_done``: the steps since the last wait, by environment.
-
-    ``_tried``: the start of the last playbook.
-    """
+    """``untested``: the services whose score.yaml names no tests."""
 
     route: Route
-    stops: Mapping[str, Stop]
-    options: Mapping[str, str]
-    clock: Clock = field(default_factory=Clock)
-    _done: set[tuple[str, str]] = field(default_factory=set)
+    checkout: Checkout
+    untested: Collection[str]
+    runner: Runner
+    options: Options
+    display: Display
+    _needs: Mapping[str, Needs] = field(default_factory=dict)
+    _done_since_wait: set[tuple[str, str]] = field(default_factory=set)
+    _last_start: datetime | None = None
     _waited: timedelta = timedelta()
-    _tried: datetime | None = None
+    _closing: Sequence[str] = ()
+    _shown_plans: set[str] = field(default_factory=set)
 
-    @property
-    def waits(self) -> bool:
-        """It also waits for approvals, and without a limit."""
-        return bool(self.options["wait"])
-
-    @property
-    def _again(self) -> str:
-        given = [name for name in ("service", "requester") if self.options[name]]
-        named = [word for name in given for word in (f"--{name}", self.options[name])]
-        return shlex.join(["./slipway", self.route.stops[-1].name, "ship", self.route.version, *named])
-
-    def run(self, checks: bool) -> int:
-        route, began = self.route, self.clock.now()
-        _say(f"Shipping commit {route.commit.hash[:12]} as {route.version}: {' > '.join(self.stops)}")
+    def run(self) -> int:
         try:
-            tasks, notes = route.tasks()
-            for note in notes:
-                _say(f"  {note}")
-            if checks:
-                return self._list(tasks)
-            for task in tasks:
-                self._carry_out(task)
+            self._ship()
         except Denied as error:
-            _say(f"Stopped: {error.message}", f"Somebody with that access goes on with: {self._again}")
+            self.display.say(f"Stopped: {error.message}", f"Somebody with that access goes on with: {self._again}")
             return PERSON
         except KeyboardInterrupt:
-            _say("", "Interrupted.", f"To go on: {self._again}")
+            self.display.say("", "Interrupted.", f"To go on: {self._again}")
             return programs.INTERRUPTED
         except _Ended as ended:
             return ended.status
-        name, version, took = tasks[-1].environment, tasks[-1].variables["version"], duration(self.clock.now() - began)
-        _say("", f"{name} has {version} (took {took}).", f"Next: ./slipway {name} status")
         return 0
 
-    def _list(self, tasks: Sequence[Task]) -> int:
-        _say("", "It would take these steps:")
-        for task in tasks:
-            gates = self._policy(task).parts if task.step == "promote" else ()
-            asked = [gate.name for gate in gates if not gate.always]
-            _say(f"  {self._title(task)}" + (f", if these gates allow it: {', '.join(asked)}" if asked else ""))
+    def _ship(self) -> None:
+        began = self._now()
+        self._announce()
+        remaining = self._find_remaining()
+        self._read_needs(remaining)
+        keyless_task = obstacles.first_task_without_key(self.route, remaining, self._needs)
+        self._stop_for_obstacles(remaining, keyless_task)
+        if self.options.check:
+            self._list(remaining.tasks)
+            return
+        for task in remaining.tasks:
+            if task is keyless_task:
+                self._hand_over(task)
+            self._carry_out(task)
+        final = self.route.hops[-1]
+        arrived = f"{final.target.name} has {final.tag} (took {duration(self._now() - began)})."
+        self._end(0, *self._closing, arrived, f"Next: ./slipway {final.target.name} status")
+
+    # -- before the first step
+
+    def _announce(self) -> None:
+        commit = self.route.commit
+        way = " > ".join(environment.name for environment in self.route.environments)
+        self.display.say(f"Shipping commit {commit.hash[:12]} as {self.route.version}: {way}")
+        if len(commit.heads) > 1:
+            heads = [f"{head[:12]} of {top}" for top, head in commit.heads.items()]
+            self.display.say(f"  that name stands for the commits {', '.join(heads)}")
+
+    def _find_remaining(self) -> Remaining:
+        named = naming.name_hops(self.route)
+        self.route = route = named.route
+        remaining, final = tasks.remaining(route), route.hops[-1]
+        if named.superseded:
+            note = f"{named.superseded} is not of this commit, so it becomes the next candidate, {named.candidate}"
+            self.display.say(f"  {note}")
+        if route.has_arrived(final):
+            self.display.say(f"  {final.target.name} has received {final.tag} already; the last step only confirms it")
+        elif remaining.reached:
+            self.display.say(f"  {remaining.reached.target.name} has {remaining.reached.tag} already")
+        elif remaining.is_built:
+            self.display.say(f"  {route.first.name} has {route.commit.build} already")
+        return remaining
+
+    def _read_needs(self, remaining: Remaining) -> None:
+        """Also note the files that the steps read, for the comparison with the commit."""
+        names = list(dict.fromkeys(task.environment for task in remaining.tasks))
+        self.display.running(f"checking {', '.join(names)}")
+        # The first environment releases the whole checkout.
+        services = {name: "" if name == self.route.first.name else self.options.service for name in names}
+        self._needs = needs.read(self.runner, services)
+        project = self.checkout.project
+        # A gate may ask for a step in the environment before.
+        sessions = [self.runner.sessions[name] for name in {*names, *(hop.source.name for hop in remaining.hops)}]
+        inventories = [project / session.inventory for session in sessions]
+        settings = inputs.of_settings(project, [*inventories, *map(environments.policy_file, sessions)])
+        locks = {(project / known.lock).resolve() for known in self._needs.values() if known.lock}
+        outputs = [(project / path).resolve() for known in self._needs.values() for path in known.outputs]
+        self.checkout = replace(self.checkout, settings=settings | locks, outputs=outputs)
+
+    def _stop_for_obstacles(self, remaining: Remaining, keyless_task: Task | None) -> None:
+        """What only the steps of the next person need does not stop this run."""
+        own_tasks = remaining.tasks[: remaining.tasks.index(keyless_task)] if keyless_task else remaining.tasks
+        own_environments = {"", *(task.environment for task in own_tasks)}
+        every = self._obstacles(remaining)
+        stopping = [obstacle for obstacle in every if obstacle.stops and obstacle.environment in own_environments]
+        if keyless_task and not own_tasks:
+            stopping.append(self._missing_key(keyless_task))
+        for obstacle in every:
+            if obstacle not in stopping:
+                self.display.say(f"  {obstacle.cause}")
+        if stopping:
+            self._stop_at_obstacles("Nothing was shipped:", stopping)
+
+    def _obstacles(self, remaining: Remaining) -> list[Obstacle]:
+        route, hops = self.route, remaining.hops
+        every = [obstacle for name, known in self._needs.items() for obstacle in obstacles.of_needs(route, name, known)]
+        every += obstacles.of_checkout(self.checkout.changes())
+        every += obstacles.of_tests(route, hops, self.untested)
+        if not self.options.replace:
+            every += obstacles.of_lost_commits(route, hops, self._again)
+            every += obstacles.of_approved_plans(route, hops, self._again)
+        return list({obstacle.cause: obstacle for obstacle in every}.values())
+
+    def _missing_key(self, task: Task) -> Obstacle:
+        name = task.environment
+        if key_file := self._needs[name].missing_key:
+            cause = f"This machine lacks the key of {name}, {key_file}."
+            return Obstacle(name, cause, [f"Somebody who has it goes on with: {self._again}"])
+        return Obstacle(name, f"{name} has no key to sign with.", ["Set promotion_signer in its inventory."])
+
+    def _list(self, remaining_tasks: Sequence[Task]) -> None:
+        self.display.say("", "It would take these steps:")
+        for task in remaining_tasks:
+            gates = [gate.name for gate in task.hop.policy.parts if not gate.always] if task.hop else []
+            condition = f", if these gates allow it: {', '.join(gates)}" if gates else ""
+            self.display.say(f"  {task.title}{condition}")
             if task.step != NAME:
-                _say(f"    {self._command(task)}")
-        _say("", "This was a check; nothing was changed.", f"Next: {self._again}")
-        return 0
+                self.display.say(f"    {self._command(task)}")
+        self.display.say("", "This was a check; nothing was changed.", f"Next: {self._again}")
 
     # -- steps
 
-    def _policy(self, task: Task) -> Policy:
-        return self.route.policies[list(self.stops).index(task.environment) - 1]
+    def _carry_out(self, task: Task) -> None:
+        if task.step == NAME:
+            self._name_candidate(task)
+            return
+        while True:
+            ran, waiting = self._play(task)
+            if ran.status == 0:
+                return
+            if waiting:
+                self._open_gates(waiting)
+            elif ran.status == TIME:  # a rollout goes on, or another run has the Lease
+                self._pause(self._now() + _PAUSE, task.environment)
+            else:
+                self._fail(task, ran)
 
-    def _title(self, task: Task) -> str:
-        title = "name the candidate {tag}" if task.step == NAME else STEPS[task.step].title
-        return f"{task.environment}: {title.format_map(task.variables)}"
+    def _name_candidate(self, task: Task) -> None:
+        began = self._now()
+        self.route.first.add_tag(self.route.services, self.route.commit.build, task.variables["tag"])
+        self.display.ended(task.title, "done", (self._now() - began).total_seconds())
+
+    def _play(self, task: Task) -> tuple[Ran, _Waiting | None]:
+        if changes := list(obstacles.of_checkout(self.checkout.changes())):
+            self._stop_at_obstacles(f"Stopped before {task.title}:", changes)
+        playbook = STEPS[task.step].playbook
+        self._last_start = began = self._now()
+
+        def progress(activity: str) -> None:
+            self.display.running(f"==> {task.title}  {duration(self._now() - began)}  {activity}")
+
+        if self.runner.verbose:
+            self.display.say("", f"==> {task.title}")
+        variables = self._variables(task) | ({"verbose": self.options.verbose} if self.options.verbose else {})
+        ran = self.runner.step(task.environment, playbook, variables, progress)
+        waiting = _waiting(task, ran)
+        self.display.ended(task.title, _result(ran, waiting), (self._now() - began).total_seconds())
+        if ran.status == programs.INTERRUPTED:
+            self._stop_interrupted(task, playbook)
+        if not self.runner.verbose:
+            self.display.warn(ran.handover.warnings)
+        self._done_since_wait.add((task.environment, task.step))
+        self._closing = ran.handover.closing
+        return ran, waiting
 
     def _variables(self, task: Task) -> dict[str, str]:
         step = STEPS[task.step]
-        own = {"requester": self.options["requester"]} if "requester" in step.takes else {}
-        own |= {"service": self.options["service"]} if task.step == "promote" else {}
-        return {name: value for name, value in {**task.variables, **step.fixed, **step.quick, **own}.items() if value}
+        variables = {**task.variables, **step.fixed, **step.quick}
+        variables |= {"requester": self.options.requester} if "requester" in step.takes else {}
+        variables |= {"service": self.options.service} if step.takes_service else {}
+        return {name: value for name, value in variables.items() if value}
+
+    # -- gates
+
+    def _open_gates(self, waiting: _Waiting) -> None:
+        """Do what the closed gates ask for. Return if another try makes sense."""
+        if denials := [gate for gate in waiting.gates if gate.is_denial and not gate.is_routine]:
+            head = f"{waiting.hop.target.name} has denied {waiting.hop.tag}, by: {names_of(denials)}."
+            self._end(PERSON, *self._plan(waiting), head, *self._commands(waiting, denials))
+        gathered = self._gather_evidence(waiting)
+        for_people = [gate for gate in waiting.gates if not gate.opens_at and gate not in gathered]
+        approvals = [gate for gate in for_people if gate.name == "approvals"]
+        if gathered and (self.options.wait or not approvals):
+            return
+        if not for_people:
+            until = max(gate.opens_at for gate in waiting.gates if gate.opens_at)
+            self._pause(until, f"the gate {names_of(waiting.gates)} of {waiting.hop.target.name}")
+        elif self.options.wait and for_people == approvals:
+            self._await_approval(waiting, approvals)
+        else:
+            self._stop_for_people(waiting, for_people)
+
+    def _gather_evidence(self, waiting: _Waiting) -> list[ClosedGate]:
+        """Run the steps that give missing evidence, each once. Return the gates that may be open now."""
+        if self._needs_build(waiting):
+            for build_task in tasks.build_tasks(self.route):
+                self._carry_out(build_task)
+            return [gate for gate in waiting.gates if gate.lacks_signature or (gate.remedy and gate.remedy.before)]
+        done_before = set(self._done_since_wait)
+        gathered = []
+        for gate in waiting.gates:
+            task = _routine_task(waiting, gate)
+            if task is None or (task.environment, task.step) in done_before:
+                continue
+            if (task.environment, task.step) not in self._done_since_wait:
+                self._carry_out(task)
+            gathered.append(gate)
+        return gathered
+
+    def _needs_build(self, waiting: _Waiting) -> bool:
+        """The run that built the images may have had no key, or have ended early. Another commit may have followed."""
+        first = self.route.first
+        if waiting.hop.source is not first or (first.name, "build") in self._done_since_wait:
+            return False
+        return any(gate.lacks_signature for gate in waiting.gates) or self._is_displaced(waiting)
+
+    def _is_displaced(self, waiting: _Waiting) -> bool:
+        """Tell whether a gate needs pods of this build in the first environment, which runs something else."""
+        first = self.route.first
+        needs_pods = waiting.hop.source is first and any(gate.needs_release_before for gate in waiting.gates)
+        return needs_pods and not first.serves(self.route.services, self.route.commit.build)
+
+    # -- waits
+
+    def _pause(self, until: datetime, what: str) -> None:
+        """The try that has ended in this pause counts as waiting, too: it may have watched a rollout."""
+        self._waited += max(until, self._now()) - (self._last_start or self._now())
+        if not self.options.wait and self._waited > PATIENCE:
+            head = f"Waiting for {what} until {moment(until)}; nothing more is done now."
+            self._end(TIME, head, f"Then: {self._again}", f"Or stay: {self._again} --wait")
+        self._wait_until(until, f"Waiting for {what}")
+
+    def _await_approval(self, waiting: _Waiting, approvals: Sequence[ClosedGate]) -> None:
+        """Ask the registry for a new approval, which is much quicker than another promotion."""
+        saved = waiting.saved
+        counted = [approval["service"] for approval in saved.approvals].count(saved.plan.changes[0].service)
+        if saved.plan.hash not in self._shown_plans:
+            self._shown_plans.add(saved.plan.hash)
+            self.display.say("", *self._plan(waiting))
+        self.display.say(f"{waiting.hop.target.name} waits for approvals:", *self._commands(waiting, approvals))
+
+        def has_more() -> bool:
+            return obstacles.count_approvals(waiting.hop, saved) > counted
+
+        self._wait_until(self._now() + _LONGEST_SILENCE, "Waiting for an approval", has_more)
+
+    def _wait_until(self, until: datetime, text: str, ends: Callable[[], bool] | None = None) -> None:
+        self.display.wait((until - self._now()).total_seconds(), text, ends)
+        self._done_since_wait.clear()  # evidence may have become too old
+
+    # -- ends
+
+    def _stop_at_obstacles(self, head: str, stopping: Sequence[Obstacle]) -> NoReturn:
+        lines = [head]
+        for obstacle in stopping:
+            lines += [f"- {obstacle.cause}", *(f"  {line}" for line in obstacle.advice)]
+        self._end(PERSON, *lines, f"Then: {self._again}")
+
+    def _hand_over(self, task: Task) -> NoReturn:
+        obstacle = self._missing_key(task)
+        self._end(PERSON, f"Stopped before {task.title}.", obstacle.cause, *obstacle.advice)
+
+    def _stop_for_people(self, waiting: _Waiting, gates: Sequence[ClosedGate]) -> NoReturn:
+        lines = [f"{waiting.hop.tag} waits in {waiting.hop.target.name} for: {names_of(gates)}."]
+        is_unsigned = any(gate.lacks_signature for gate in gates)
+        if not is_unsigned and self._is_displaced(waiting):
+            first = self.route.first.name
+            self._end(PERSON, *lines, f"Another release came between in {first}.", f"To go on: {self._again}")
+        if any(gate.code == "not_verified" for gate in gates):
+            lines.append("A verification that is UNKNOWN signs no pass: remove its cause.")
+        if is_unsigned or any(gate.is_routine for gate in gates):
+            lines.append("A signature of a key that the policy names is missing. Somebody who has that key runs:")
+        if is_unsigned:
+            lines.append(f"  {self._command(tasks.build_tasks(self.route)[0])}")
+        self._end(PERSON, *self._plan(waiting), *lines, *self._commands(waiting, gates), f"Then: {self._again}")
+
+    def _stop_interrupted(self, task: Task, playbook: str) -> NoReturn:
+        session = self.runner.sessions[task.environment]
+        serving = interrupted.lines(session, playbook) if playbook in ("site", "promote") else ()
+        self._end(programs.INTERRUPTED, "Interrupted.", *serving, f"To go on: {self._again}")
+
+    def _fail(self, task: Task, ran: Ran) -> NoReturn:
+        cause = () if self.runner.verbose else ran.handover.failure
+        alone = "To run this step alone, here or with another person's key and access:"
+        advice = [alone, f"  {self._command(task)}", f"To go on: {self._again}"]
+        self._end(ran.status, *cause, f"Stopped at {task.title}.", *advice)
+
+    def _end(self, status: int, *lines: str) -> NoReturn:
+        report = self.runner.report
+        details = [f"Details: {inputs.shown(report.resolve(), self.checkout.project)}"] if report.exists() else []
+        self.display.say(*details, "", *lines)
+        raise _Ended(status)
+
+    # -- texts
+
+    @property
+    def _again(self) -> str:
+        return ship_command(self.route.last.name, self.route.version, self.options.service, self.options.requester)
+
+    def _now(self) -> datetime:
+        return self.display.clock.now()
+
+    def _plan(self, waiting: _Waiting) -> Sequence[str]:
+        return () if self.runner.verbose else waiting.brief
 
     def _started(self, environment: str) -> Started:
-        session = self.stops[environment].session
+        session = self.runner.sessions[environment]
         return Started(session.project, Path(ROOT), [str(session.inventory)])
 
     def _command(self, task: Task) -> str:
         return self._started(task.environment).command(STEPS[task.step].playbook, **self._variables(task))
 
-    def _play(self, task: Task) -> int:
-        session, playbook = self.stops[task.environment].session, STEPS[task.step].playbook
-        _say("", f"==> {self._title(task)}")
-        os.environ[SHIPS], self._tried = "1", self.clock.now()
-        argv = session.playbook(playbook, self._variables(task) | {"verbose": self.options["verbose"]})
-        status = programs.playbook(argv, session.project, last=True)
-        if status == programs.INTERRUPTED:
-            serving = interrupted.lines(session, playbook) if playbook in ("site", "promote", "rollout") else ()
-            self._end(status, "Interrupted.", *serving, f"To go on: {self._again}")
-        self._done.add((task.environment, task.step))
-        return status
+    def _commands(self, waiting: _Waiting, gates: Sequence[ClosedGate]) -> list[str]:
+        started, approvals = self._started(waiting.task.environment), waiting.hop.policy.part(Approvals)
+        run = next_steps.Run(started, approvals, ambiguous=bool(self.options.service))
+        return next_steps.commands(waiting.saved, [gate.verdict for gate in gates], run)
 
-    def _carry_out(self, task: Task) -> None:
-        if task.step == NAME:
-            _say("", f"==> {self._title(task)}")
-            self.stops[task.environment].add_tag(self.route.services, self.route.commit.build, task.variables["tag"])
-        elif task.step == "promote":
-            self._promote(task)
-        else:
-            while (status := self._play(task)) == TIME:  # a rollout goes on, or another run has the Lease
-                self._pause(self.clock.now() + _PAUSE, task.environment)
-            if status:
-                self._fail(task, status)
 
-    def _promote(self, task: Task) -> None:
-        while True:
-            if not (status := self._play(task)):
-                return
-            saved = self.stops[task.environment].last_plan()
-            is_new = saved is not None and (saved.created >= (stamp(self._tried) or "") or not saved.plan.is_built)
-            if saved and is_new and saved.outcome != "allow" and status in (PERSON, TIME):
-                self._answer(task, saved)
-            elif status == TIME:
-                self._pause(self.clock.now() + _PAUSE, task.environment)
-            else:
-                self._fail(task, status)
+def _waiting(task: Task, ran: Ran) -> _Waiting | None:
+    if not (task.hop and ran.handover.plan and ran.status in (PERSON, TIME)):
+        return None
+    saved = plan.parse(ran.handover.plan, "the plan")
+    gates = closed_gates(saved)
+    has_failed_otherwise = bool(ran.handover.failure) and not any(gate.is_denial for gate in gates)
+    return _Waiting(task, task.hop, saved, ran.handover.brief, gates) if gates and not has_failed_otherwise else None
 
-    # -- gates
 
-    def _answer(self, task: Task, saved: Saved) -> None:
-        """Do what the closed gates ask for. Return if another try makes sense."""
-        closed = [each for each in saved.verdicts if each["outcome"] != "allow"]
-        if denials := [each for each in next_steps.denials(saved) if not self._is_routine(each)]:
-            head = f"{task.environment} has denied {task.variables['version']}, by: {_gates(denials)}."
-            self._end(PERSON, head, *self._commands(task, saved, denials))
-        gathered = self._gather(task, saved, closed)
-        people = [each for each in closed if not each["next_time"] and each not in gathered]
-        approvals = [each for each in people if each["gate"] == "approvals"]
-        if gathered and (self.waits or not approvals):
-            return
-        if people and self.waits and people == approvals:
-            _say("", f"{task.environment} waits for approvals:", *self._commands(task, saved, people))
-            self._await_statement(task, saved)
-        elif people:
-            self._stop_for_people(task, saved, people)
-        else:
-            until = max(timestamps.parse(each["next_time"]) for each in closed)
-            self._pause(until, f"the gate {_gates(closed)} of {task.environment}")
+def _routine_task(waiting: _Waiting, gate: ClosedGate) -> Task | None:
+    if not (gate.remedy and gate.is_routine):
+        return None
+    environment = waiting.hop.source if gate.remedy.before else waiting.hop.target
+    return Task(gate.remedy.playbook, environment.name, next_steps.variables(gate.remedy, waiting.saved))
 
-    def _is_routine(self, verdict: Verdict) -> bool:
-        remedy = next_steps.remedy(verdict)
-        return remedy is not None and remedy.routine
 
-    def _gather(self, task: Task, saved: Saved, closed: Sequence[Verdict]) -> list[Verdict]:
-        """Run the steps that give missing evidence, each once. Return the verdicts that may be outdated now."""
-        before = saved.plan.upstream
-        remedies = [(each, found) for each in closed if (found := next_steps.remedy(each))]
-        if self._needs_build(saved, closed):
-            for each in self.route.build():
-                self._carry_out(each)
-            return [*filter(_lacks_signature, closed), *(each for each, found in remedies if found.before)]
-        wanted: dict[tuple[str, str], tuple[Task, list[Verdict]]] = {}
-        for verdict, found in remedies:
-            where = before if found.before else task.environment
-            step = Task(found.playbook, where, next_steps.variables(found, saved))
-            if found.routine and (step.environment, step.step) not in self._done:
-                wanted.setdefault((step.environment, step.step), (step, []))[1].append(verdict)
-        for step, _ in wanted.values():
-            self._carry_out(step)
-        return [verdict for _, verdicts in wanted.values() for verdict in verdicts]
-
-    def _needs_build(self, saved: Saved, closed: Sequence[Verdict]) -> bool:
-        """The run that built the images may have had no key, or have ended early. Another commit may have followed."""
-        first = self.route.stops[0].name
-        if saved.plan.upstream != first or (first, "build") in self._done:
-            return False
-        needs_release = any(found and found.before and not found.images for found in map(next_steps.remedy, closed))
-        serves = needs_release and self.stops[first].serves(self.route.services, self.route.commit.build)
-        return any(map(_lacks_signature, closed)) or (needs_release and not serves)
-
-    def _commands(self, task: Task, saved: Saved, verdicts: Sequence[Verdict]) -> list[str]:
-        approvals = self._policy(task).part(Approvals)
-        run = next_steps.Run(self._started(task.environment), approvals, ambiguous=bool(self.options["service"]))
-        return next_steps.commands(saved, list(verdicts), run)
-
-    # -- waits and ends
-
-    def _pause(self, until: datetime, what: str) -> None:
-        """The try that has ended in this pause counts as waiting, too: it may have watched a rollout."""
-        self._waited += max(until, self.clock.now()) - (self._tried or self.clock.now())
-        if not self.waits and self._waited > PATIENCE:
-            head = f"Waiting for {what} until {moment(until)}; nothing more is done now."
-            self._end(TIME, head, f"Then: {self._again}", f"Or stay: {self._again} --wait")
-        self._count_down(until, f"Waiting for {what}")
-
-    def _await_statement(self, task: Task, saved: Saved) -> None:
-        """Wait for a new approval. A promotion takes much longer than this question, and prints its plan each time."""
-        source, change = self.stops[saved.plan.upstream].images, saved.plan.changes[0]
-        known = [each["service"] for each in saved.approvals].count(change.service)
-
-        def has_more() -> bool:
-            with suppress(SlipwayError):  # the next promotion names a lasting error
-                found = source.facts(change.service, change.digest, task.environment, "approved", None)
-                return [each.predicate.get("plan") for each in found].count(saved.plan.hash) > known
-            return False
-
-        self._count_down(self.clock.now() + _LONGEST_SILENCE, "Waiting for an approval", has_more)
-
-    def _count_down(self, until: datetime, text: str, ends: Callable[[], bool] | None = None) -> None:
-        countdown.wait(self.clock, (until - self.clock.now()).total_seconds(), text, ends)
-        self._done.clear()  # evidence may have become too old
-
-    def _stop_for_people(self, task: Task, saved: Saved, verdicts: Sequence[Verdict]) -> NoReturn:
-        unsigned = ["A signature of a key that the policy names is missing. Somebody who has that key runs:"]
-        build = [f"  {self._command(self.route.build()[0])}"] if any(map(_lacks_signature, verdicts)) else []
-        lacks_key = build or any(map(self._is_routine, verdicts))
-        is_unverified = any(verdict["code"] == "not_verified" for verdict in verdicts)
-        unknown = ["A verification that is UNKNOWN signs no pass: remove its cause."] if is_unverified else []
-        lines = [*unknown, *(unsigned if lacks_key else ()), *build, *self._commands(task, saved, verdicts)]
-        if any(lacks_tests(each["reason"]) for each in verdicts):
-            lines = self.route.missing_tests(list(self.stops).index(task.environment)) or lines
-        head = f"{task.variables['version']} waits in {task.environment} for: {_gates(verdicts)}."
-        self._end(PERSON, head, *lines, f"Then: {self._again}")
-
-    def _fail(self, task: Task, status: int) -> NoReturn:
-        other = "To run this step alone, here or with another person's key and access:"
-        alone = f"  {self._command(task)}"
-        self._end(status, f"Stopped at {self._title(task)}.", other, alone, f"To go on: {self._again}")
-
-    def _end(self, status: int, *lines: str) -> NoReturn:
-        _say("", *lines)
-        raise _Ended(status)
+def _result(ran: Ran, waiting: _Waiting | None) -> str:
+    if waiting:
+        denials = [gate for gate in waiting.gates if gate.is_denial]
+        return f"denied by {names_of(denials)}" if denials else f"waits for {names_of(waiting.gates)}"
+    return {0: "done", TIME: "not yet", programs.INTERRUPTED: "interrupted"}.get(ran.status, "failed")

@@ -396,6 +396,19 @@ def test_attestations(facts: list[Fact], code: str, why: str) -> None:
     assert why in found.reason
 
 
+@pytest.mark.parametrize("tests", [[], [suite_ran()], [suite_ran(False)]])
+@pytest.mark.parametrize("scans", [[], [scanned()]])
+@pytest.mark.parametrize("runs", [True, False])
+def test_a_verdict_says_as_data_what_it_lacks_and_whether_a_scan_helps(tests, scans, runs):
+    facts = with_facts(*tests, *scans, instead_of=("tested", "scanned"))
+    judged = verdict("attestations", facts if runs else replace(facts, releases={}))
+    assert judged.lacks == tuple(kind for kind, given in (("tested", tests), ("scanned", scans)) if not given)
+    if scans or judged.code == "failed":
+        assert judged.remedy is None
+    else:
+        assert (judged.remedy.playbook, judged.remedy.routine, judged.remedy.images) == ("scan", True, not runs)
+
+
 def test_an_exception_ends() -> None:
     facts = with_facts(suite_ran(), scanned(("CVE-1", "critical"), ago=-12), instead_of=("tested", "scanned"))
     assert verdict("attestations", facts, now=datetime(2026, 11, 23, 23, 59, 59, tzinfo=UTC)).outcome == "allow"

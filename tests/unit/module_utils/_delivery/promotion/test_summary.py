@@ -165,9 +165,11 @@ def test_a_date_in_a_name_hides_no_deletion(kind):
 
 def ending(*closed, approved=(), **run):
     verdicts = [
-        {"service": "shop", "gate": gate, "code": code, "outcome": "defer" if time else "deny", "next_time": time, "reason": "run slipway.platform.scan"}
+        {"service": "shop", "gate": gate, "code": code, "outcome": "defer" if time else "deny", "next_time": time, "reason": "a cause"}
         for gate, code, time in closed
     ]
+    scan = {"remedy": {"playbook": "scan", "before": True, "routine": True}}
+    verdicts = [verdict | scan if verdict["gate"] == "attestations" else verdict for verdict in verdicts]
     approvals = [{"service": "shop", "by": by, "time": NOW, "expires": expires} for by, expires in approved]
     gate = Approvals(2, frozenset({"ada", "bob", "eve", "Mia"}), timestamps.parse(LATER) - timestamps.parse(NOW))
     started = Started(CHECKOUT, CHECKOUT, [str(Path("inventories/prod"))])

@@ -1,10 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""ship against environments in memory, whose playbooks follow the rules of the real ones."""
+"""The decisions of ship, against environments in memory. test_playbooks.py has the real playbooks."""
 
-import json
 import random
-import subprocess
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 
@@ -12,20 +11,24 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import listed
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import commit
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Commit
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Route
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State, document
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout, Commit
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Hop, Route
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import interrupted, programs
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.run import Shipment
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments, needs
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.display import Display
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.run import Options, Shipment
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Ran
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report.handover import Handover
 
 SERVICES = ("shop", "mail")
 EVIDENCE = {"verified": {}, "attestations": [{"type": "scanned"}]}
 STRICT = {**EVIDENCE, "soak": "2m", "restored": {}, "approvals": {"quorum": 1, "from": ["ada"]}}
 THREE = {"stage": (["rc", "release"], EVIDENCE), "prod": (["release"], STRICT)}
+SCAN = {"playbook": "scan", "before": True, "routine": True}
 WAYS = [THREE, {"prod": THREE["prod"]}, {"qa": THREE["stage"], **THREE}]
 
 
@@ -37,7 +40,7 @@ class Place:
         self.session = EnvironmentSession(world.folder, "ansible-playbook", world.folder / "inventories" / name, None)
         self.tagged, self.records, self.evidence, self.plan = {}, [], {}, None
         self.runs, self.has_key, self.is_open = "", True, True
-        self.verdicts = []
+        self.verdicts, self.needs = [], Needs()
 
     def digests(self, services, tag):
         if not self.is_open:
@@ -50,6 +53,8 @@ class Place:
     def facts(self, _service, _digest, _environment, kind, _trust):
         if kind == "approved":
             return [SimpleNamespace(predicate={"plan": each}) for each in self.world.approvals()]
+        if kind == "tested":
+            return self.world.test_results
         if kind == "verified":
             return [SimpleNamespace(time=at, predicate={"passed": passed}) for at, passed in enumerate(self.verdicts)]
         return [SimpleNamespace(predicate={"after": each}) for each in self.records]
@@ -63,9 +68,6 @@ class Place:
     def versions(self):
         return {name: each["version"] for each in self.records for name in SERVICES}
 
-    def last_plan(self):
-        return self.plan
-
     def add_tag(self, _services, build, tag):
         self.tagged[tag] = self.tagged[build]
 
@@ -74,13 +76,17 @@ class World:
     def __init__(self, folder, monkeypatch, way=THREE, soak=2):
         self.folder, self.way, self.soak = folder, way, timedelta(minutes=soak)
         self.seconds, self.ended, self.approve_at, self.stop, self.verdict = 0.0, [], None, None, None
-        self.untested, self.reason = [], "a cause"
+        self.untested, self.test_results, self.lacking_commits, self.changes, self.warnings = [], [], set(), [], []
+        self.sessions, self.report, self.verbose = {}, folder / "report.log", False
         self.places = {name: Place(self, name) for name in ("dev", *way)}
         self.policies = [self._policy(name, before) for before, name in zip(self.places, way, strict=False)]
         (folder / "slipway").touch()
-        monkeypatch.setattr(programs, "playbook", self._play)
+        self.sessions = {name: place.session for name, place in self.places.items()}
+        monkeypatch.setattr(needs, "read", lambda _runner, names: {name: self.places[name].needs for name in names})
+        monkeypatch.setattr(environments, "policy_file", lambda _session: folder / "policy.yml")
+        monkeypatch.setattr(Checkout, "changes", lambda _checkout: self.changes)
+        monkeypatch.setattr(Commit, "contains", lambda _commit, other: other not in self.lacking_commits)
         monkeypatch.setattr(interrupted, "lines", lambda *_: ())
-        monkeypatch.setenv("_SLIPWAY_SHIP", "")
 
     def _policy(self, name, before):
         for each in (name, before):
@@ -98,17 +104,19 @@ class World:
         plan = self.places["prod"].plan
         return [plan.plan.hash] if plan and self.approve_at is not None and self.approve_at <= self.seconds else []
 
-    def ship(self, at="a", version="v1.0.0", to="prod", tags=None, checks=False, **options):
-        names = list(self.places)[: list(self.places).index(to) + 1]
-        stops = {name: self.places[name] for name in names}
-        given = (version, Commit(at * 40, tags or {}), SERVICES, list(stops.values()), self.policies[: len(names) - 1])
+    def ship(self, at="a", version="v1.0.0", to="prod", tags=None, **options):
+        places = list(self.places.values())[: list(self.places).index(to) + 1]
+        hops = list(map(Hop, places, places[1:], self.policies))
+        route = Route(version, Commit(at * 40, tags or {}), SERVICES, hops, ends=to == "prod")
         clock = Clock(lambda: self.seconds, lambda more: setattr(self, "seconds", self.seconds + more), self.now)
-        options = dict.fromkeys(("service", "requester", "verbose", "wait"), "") | options
-        return Shipment(Route(*given, to == "prod", self.untested), stops, options, clock).run(checks)
+        checkout = Checkout(self.folder, route.commit)
+        return Shipment(route, checkout, self.untested, self, Options(**options), Display(clock)).run()
 
-    def _play(self, argv, _project, **_how):
-        playbook, place = argv[1].rpartition(".")[2], self.places[argv[3].rpartition("/")[2]]
-        given = {name: each["__ansible_unsafe"] for name, each in json.loads("".join(argv[5:6]) or "{}").items()}
+    def step(self, environment, playbook, variables, _progress):
+        self.handed = Handover(warnings=self.warnings)
+        return Ran(self._play(self.places[environment], playbook, variables), self.handed)
+
+    def _play(self, place, playbook, given):
         self.seconds += 5
         if playbook == "site":  # the tag comes before the release
             place.tagged[given["tag"]] = given["tag"]
@@ -130,12 +138,13 @@ class World:
         plan = Plan(place.name, before.name, "mia", "", changes, State())
         place.plan = Saved(plan, "", "", ())
         verdicts = [
-            {"service": "shop", "gate": gate, "code": code, "outcome": outcome, "next_time": until, "reason": reason}
-            for gate, code, outcome, until, reason in self._closed(place, before, image)
+            {"service": "shop", "gate": gate, "code": code, "outcome": outcome, "next_time": until, "reason": "", **more}
+            for gate, code, outcome, until, more in self._closed(place, before, image)
         ]
         outcome = min((each["outcome"] for each in verdicts), key=["deny", "defer"].index, default="allow")
         place.plan = Saved(plan, stamp(self.now()), outcome, verdicts, commit=given["commit"])
         if verdicts:
+            self.handed.plan, self.handed.brief = document(place.plan), ["the plan"]
             return 2 if outcome == "deny" else 75
         place.tagged[version], place.runs, place.plan = image, image, None
         place.evidence["verify", image] = self.now()
@@ -145,19 +154,19 @@ class World:
     def _closed(self, place, before, image):
         verified = before.evidence.get(("verify", image))
         if self.verdict and place.name == "prod":
-            yield *self.verdict, "", self.reason
+            yield *self.verdict, "", {}
         if not verified:
-            yield "verified", "not_verified", "defer", "", ""
+            yield "verified", "not_verified", "defer", "", {}
         if ("scan", image) not in before.evidence:
-            yield "attestations", "missing", "defer", "", "run slipway.platform.scan"
+            yield "attestations", "missing", "defer", "", {"remedy": SCAN, "lacks": ["scanned"]}
         if place.name != "prod":
             return
         if verified and self.now() < verified + self.soak:
-            yield "soak", "soaking", "defer", stamp(verified + self.soak), ""
+            yield "soak", "soaking", "defer", stamp(verified + self.soak), {}
         if ("drill", "") not in place.evidence:
-            yield "restored", "not_restored", "defer", "", ""
+            yield "restored", "not_restored", "defer", "", {}
         if not self.approvals():
-            yield "approvals", "quorum", "defer", "", ""
+            yield "approvals", "quorum", "defer", "", {}
 
 
 @pytest.fixture
@@ -196,7 +205,7 @@ def test_a_new_commit_becomes_the_next_candidate_and_an_old_one_keeps_its_own(tm
     world = World(tmp_path, monkeypatch, way)
     assert [world.ship(at) for at in "ab"] == [2, 2]
     assert "v1.0.0-rc.1 is not of this commit, so it becomes the next candidate, v1.0.0-rc.2" in capsys.readouterr().out
-    assert world.ship("a", checks=True) == 0
+    assert world.ship("a", check=True) == 0
     assert "prod: promote v1.0.0-rc.1 to v1.0.0" in capsys.readouterr().out
 
 
@@ -230,7 +239,7 @@ def test_a_wrong_version_is_refused_before_any_step(world, given, said):
 def test_it_says_that_a_version_has_arrived(world, capsys):
     world.approve_at = 0
     assert (world.ship(), "has received" in capsys.readouterr().out) == (0, False)
-    assert (world.ship(checks=True), "prod has received v1.0.0 already" in capsys.readouterr().out) == (0, True)
+    assert (world.ship(check=True), "prod has received v1.0.0 already" in capsys.readouterr().out) == (0, True)
 
 
 def test_only_with_wait_it_stays_for_approvals_and_a_long_soak(tmp_path, monkeypatch):
@@ -238,7 +247,7 @@ def test_only_with_wait_it_stays_for_approvals_and_a_long_soak(tmp_path, monkeyp
     world.approve_at = 0
     assert (world.ship(), world.seconds < 100) == (75, True)
     world.approve_at = 7000
-    assert (world.ship(wait="true"), 7000 < world.seconds < 7100) == (0, True)
+    assert (world.ship(wait=True), 7000 < world.seconds < 7100) == (0, True)
 
 
 def test_a_missing_key_ends_it_with_the_command_and_its_owner_can_go_on(world, capsys):
@@ -250,15 +259,91 @@ def test_a_missing_key_ends_it_with_the_command_and_its_owner_can_go_on(world, c
     assert (world.ship(to="stage"), world.ended.count(("dev", "site"))) == (0, 1)
 
 
-@pytest.mark.parametrize("untested", [[], ["mail"]])
-def test_it_tells_missing_tests_from_a_missing_key_before_the_first_step(tmp_path, monkeypatch, capsys, untested):
-    way = {**THREE, "prod": (["release"], {**STRICT, "attestations": [{"type": "tested"}]})}
-    world = World(tmp_path, monkeypatch, way)
-    world.untested, world.verdict, world.reason = untested, ("attestations", "missing", "defer"), "no test result is"
+TESTED = {**THREE, "prod": (["release"], {**STRICT, "attestations": [{"type": "tested"}]})}
+LACKS = {
+    "prod asks for a test result, but the score.yaml of mail names no tests": lambda world: world.untested.append("mail"),
+    "these files differ from it: inventories/prod/all.yml": lambda world: world.changes.append("inventories/prod/all.yml"),
+    "stage: no value for shop's KEY": lambda world: lacks(world, "stage", secrets="no value for shop's KEY"),
+    "stage lacks mail, which prod gets only through it": lambda world: lacks(world, "stage", services=["shop"]),
+    "lock has no digest for nginx:1": lambda world: lacks(world, "prod", lock="lock", unlocked_images=["nginx:1"]),
+    "prod: score.yaml, line 3": lambda world: lacks(world, "prod", mistakes="score.yaml, line 3"),
+}
+
+
+def lacks(world, name, **what):
+    world.places[name].needs = replace(world.places[name].needs, **what)
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_all_that_is_known_at_the_start_stops_it_in_one_list(tmp_path, monkeypatch, capsys, seed):
+    chance, world = random.Random(seed), World(tmp_path, monkeypatch, TESTED)
+    planted = chance.sample(sorted(LACKS), chance.randint(1, len(LACKS)))
+    for cause in planted:
+        LACKS[cause](world)
+    assert (world.ship(check=chance.random() < 0.5), world.seconds) == (2, 0)
+    listed = capsys.readouterr().out.partition("Nothing was shipped:")[2]
+    assert {cause for cause in LACKS if cause in listed} == set(planted)
+
+
+def test_a_test_result_of_another_tool_counts(tmp_path, monkeypatch):
+    world = World(tmp_path, monkeypatch, TESTED)
+    assert world.ship(to="stage") == 0
+    world.untested, world.test_results, world.approve_at = ["mail"], ["signed"], 0
+    assert world.ship() == 0
+
+
+def test_it_goes_as_far_as_its_keys_and_leaves_the_rest_to_the_next_person(world, capsys):
+    lacks(world, "prod", missing_key="~/prod.key", secrets="no value for KEY")
+    assert (world.ship(), world.ended[-1]) == (2, ("stage", "scan"))
+    assert capsys.readouterr().out.endswith("Somebody who has it goes on with: ./slipway prod ship v1.0.0\n")
+    before = world.seconds
+    assert (world.ship(), world.seconds) == (2, before)
+    lacks(world, "dev", missing_key="~/dev.key")
+    world.places["prod"].needs, world.approve_at = Needs(), 0
+    assert world.ship() == 0
+
+
+def test_an_edit_between_two_steps_stops_it(world, capsys):
+    world.stop = lambda: len(world.ended) == 2 and world.changes.append("shop/app.py")
+    assert (world.ship(), world.ended[-1]) == (2, ("dev", "verify"))
+    assert "Stopped before stage: promote" in capsys.readouterr().out
+
+
+def test_it_takes_a_commit_out_of_an_environment_only_on_request(world, capsys):
+    world.approve_at = 0
+    assert world.ship("a") == 0
+    world.lacking_commits, before = {"a" * 40}, world.seconds
+    assert (world.ship("b", "v1.1.0"), world.seconds) == (2, before)
+    assert "prod runs v1.0.0 from commit aaaaaaaaaaaa, which this checkout does not" in capsys.readouterr().out
+    assert world.ship("b", "v1.1.0", replace=True) == 0
+
+
+def test_it_replaces_an_approved_plan_only_on_request(tmp_path, monkeypatch, capsys):
+    world = World(tmp_path, monkeypatch, soak=60)
+    world.approve_at = 0
+    assert (world.ship("a"), world.ship("b")) == (75, 2)
+    shown = capsys.readouterr().out
+    assert "git switch --detach aaaaaaaaaaaa && ./slipway prod ship v1.0.0\n" in shown
+    assert (world.places["prod"].plan.commit, "ship v1.0.0 --replace" in shown) == ("a" * 40, True)
+    assert (world.ship("b", replace=True), world.places["prod"].plan.commit) == (75, "b" * 40)
+
+
+def test_each_step_has_one_line_and_a_warning_and_the_plan_appear_once(world, capsys):
+    world.warnings = ["shop has no probe"]
     assert world.ship() == 2
-    first, *_, last = capsys.readouterr().out.split("==>")
-    advice = "prod asks for a test result, but the score.yaml of mail names no tests"
-    assert (advice in first, advice in last, "who has that key" not in last) == (bool(untested),) * 3
+    shown = capsys.readouterr().out
+    assert (shown.count("shop has no probe"), shown.count("the plan"), shown.count("==> ")) == (1, 1, 7)
+    assert "==> dev: scan the images: done (5 s)\n" in shown
+    assert "==> prod: promote v1.0.0-rc.1 to v1.0.0: waits for soak, restored, approvals (5 s)\n" in shown
+
+
+def test_it_tells_a_colleagues_release_from_a_missing_key(world, capsys):
+    dev = world.places["dev"]
+    world.stop = lambda: len(world.ended) == 1 and setattr(dev, "runs", "another")
+    assert world.ship() == 2
+    shown = capsys.readouterr().out
+    assert ("Another release came between in dev" in shown, "key" in shown) == (True, False)
+    assert world.ship(to="stage") == 0
 
 
 def test_prod_needs_no_access_to_dev_once_stage_has_the_commit(world):
@@ -278,45 +363,13 @@ def test_prod_needs_no_access_to_dev_once_stage_has_the_commit(world):
 def test_a_denial_or_a_failed_check_is_left_to_a_person(world, capsys, verdict, said):
     world.verdict, world.approve_at = verdict, 0
     world.places["prod"].evidence["drill", ""] = world.now()
-    assert (world.ship(wait="true"), world.ended[-1]) == (2, ("stage", "scan"))
+    assert (world.ship(wait=True), world.ended[-1]) == (2, ("stage", "scan"))
     assert said in capsys.readouterr().out
 
 
 def test_a_check_runs_nothing(world, capsys):
-    assert (world.ship(checks=True, service="shop"), world.seconds) == (0, 0)
+    assert (world.ship(check=True, service="shop"), world.seconds) == (0, 0)
     assert "--provision --service shop" in capsys.readouterr().out
-
-
-def repository(path):
-    def git(*words):
-        who = ["-c", "user.name=a", "-c", "user.email=a@example.org"]
-        return subprocess.run(["git", *who, *words], cwd=path, check=True, capture_output=True, text=True).stdout.strip()
-
-    (path / "shop").mkdir(parents=True)
-    (path / "shop/score.yaml").write_text("metadata: {name: shop}")
-    for words in (["init"], ["add", "."], ["commit", "-m", str(path)]):
-        git(*words)
-    return git
-
-
-def test_only_a_change_of_a_service_is_refused(tmp_path):
-    git, services = repository(tmp_path), listed([{"source": "shop"}], tmp_path)
-    git("tag", "-a", "-m", "old", "v0.9.0")
-    git("commit", "--allow-empty", "-m", "next")
-    git("tag", "-a", "-m", "new", "v1.0.0")
-    (tmp_path / "notes.txt").touch()
-    assert commit.checked_out(tmp_path, services) == Commit(git("rev-parse", "HEAD"), {"v0.9.0": False, "v1.0.0": True})
-    (tmp_path / "shop/new file.py").touch()
-    with pytest.raises(InvalidInput, match=r"shop: shop/new file.py"):
-        commit.checked_out(tmp_path, services)
-
-
-def test_a_commit_in_another_repository_is_a_new_commit(tmp_path):
-    _, git = repository(tmp_path / "project"), repository(tmp_path / "app")
-    services = listed([{"source": "../app/shop"}], tmp_path / "project")
-    before = commit.checked_out(tmp_path / "project", services)
-    git("commit", "--allow-empty", "-m", "next")
-    assert commit.checked_out(tmp_path / "project", services).build != before.build
 
 
 @pytest.mark.parametrize(("verdicts", "repeats"), [([True, False], True), ([False, True], False)])
@@ -324,5 +377,5 @@ def test_it_does_not_pass_an_environment_whose_last_verification_has_failed(worl
     world.ship()
     world.places["stage"].verdicts = verdicts
     capsys.readouterr()
-    world.ship(checks=True)
+    world.ship(check=True)
     assert ("stage: promote" in capsys.readouterr().out) == repeats

@@ -16,7 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.inventory_cache import Note
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import logs, main, one_off, programs, psql, words
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import run as ship
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import verb as ship
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch import loop
 from support.tree import CHECKOUT, load_yaml
 

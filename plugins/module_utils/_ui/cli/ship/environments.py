@@ -4,7 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
@@ -18,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import description_store, plan, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.candidates import Folder
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import served
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Hop
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import model
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
@@ -26,12 +28,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sess
 
 
 @dataclass
-class Stop:
+class Environment:
     """``following``: the next environment. Its way to this one's images counts, so that nobody needs access to both."""
 
     session: EnvironmentSession
     stack: ExitStack
-    following: Stop | None = None
+    following: Environment | None = None
 
     @property
     def name(self) -> str:
@@ -92,33 +94,55 @@ class Stop:
                 return {name: each.tag for name, each in served.versions(current.manifests).items()}
         return {}
 
-    def last_plan(self) -> plan.Saved | None:
-        path = self.session.project / self.session.note.home["state_dir"] / "plan.json"
-        return plan.read(path) if path.exists() else None
 
-
-def way_to(last: EnvironmentSession, stack: ExitStack) -> tuple[list[Stop], list[policy.Policy]]:
-    """Follow ``from`` of the policies back to the environment that builds."""
-    known, stops, policies = inventories(last.project), [Stop(last, stack)], list[policy.Policy]()
-    while (rules := _policy(stops[0].session)) and (before := rules.upstream_name):
-        where = f"the policy of {stops[0].name} has `from: {before}`"
+def hops_to(last: EnvironmentSession, stack: ExitStack) -> tuple[list[Hop], dict[str, EnvironmentSession]]:
+    """Follow ``from`` of the policies back to the environment that builds. Also return the session of each."""
+    known = inventories(last.project)
+    sessions = {name: replace(last, inventory=inventory) for name, inventory in known.items()}
+    sessions[last.inventory.name] = last
+    _read_inventories(sessions, last)
+    target, hops = Environment(last, stack), list[Hop]()
+    while (rules := _policy(target.session)) and (before := rules.upstream_name):
+        where = f"the policy of {target.name} has `from: {before}`"
         if before not in known:
             raise InvalidInput(f"{where}, but there is no inventories/{before}: use the verb promote")
-        if any(before == each.name for each in stops):
+        if before in (target.name, *(hop.target.name for hop in hops)):
             raise InvalidInput(f"{where}, so the environments form a circle: the one that builds needs no `from`")
-        stops.insert(0, Stop(replace(last, inventory=known[before]), stack, stops[0]))
-        policies.insert(0, rules)
-    if not policies:
-        name = stops[0].name
-        cause = f"{name} has no policy that names an environment before it"
-        raise InvalidInput(f"{cause}. To release there: ./slipway {name} deploy")
-    return stops, policies
+        source = Environment(sessions[before], stack, target)
+        hops.insert(0, Hop(source, target, rules))
+        target = source
+    if not hops:
+        cause = f"{target.name} has no policy that names an environment before it"
+        raise InvalidInput(f"{cause}. To release there: ./slipway {target.name} deploy")
+    return hops, sessions
+
+
+def _read_inventories(sessions: Mapping[str, EnvironmentSession], last: EnvironmentSession) -> None:
+    """Ansible needs seconds for each, so read those side by side that the usual policy files lead to."""
+    likely = [last]
+    with suppress(SlipwayError, OSError):
+        while (path := _usual_policy(likely[-1])).exists():
+            before = sessions.get(policy.load(path, keys=False).upstream_name)
+            if before is None or before in likely:
+                break
+            likely.append(before)
+    with ThreadPoolExecutor() as pool:  # whoever needs an inventory later gets its error
+        for session in likely:
+            pool.submit(session.read_note)
+
+
+def _usual_policy(session: EnvironmentSession) -> Path:
+    return session.project / session.inventory / policy.FILE_NAME
+
+
+def policy_file(session: EnvironmentSession) -> Path:
+    with suppress(SlipwayError):  # an earlier environment's inventory may need a password that this person lacks
+        return Path(session.note.policy)
+    return _usual_policy(session)
 
 
 def _policy(session: EnvironmentSession) -> policy.Policy | None:
-    path = session.project / session.inventory / policy.FILE_NAME
-    with suppress(SlipwayError):  # an earlier environment's inventory may need a password that this person lacks
-        path = Path(session.note.policy)
+    path = policy_file(session)
     return policy.load(path, keys=False) if path.exists() else None
 
 

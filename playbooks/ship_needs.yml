@@ -1,0 +1,30 @@
+---
+# Only for ./slipway ENVIRONMENT ship, which asks each environment on its route before the first step. Changes nothing.
+- name: Read what a shipment needs here
+  hosts: all
+  gather_facts: false
+  vars_files: [vars.yml]
+  vars:
+    slipway_stage: ship_needs
+  tasks:
+    - name: Begin the stage
+      ansible.builtin.import_tasks: tasks/begin.yml
+
+    - name: Read the services
+      ansible.builtin.import_tasks: tasks/score.yml
+
+    - name: Find the secrets without a value
+      slipway.platform.own_secret_info:
+        store: "{{ slipway.secret_store }}"
+        secrets: "{{ lookup('slipway.platform.promotion', 'ship_secrets') }}"
+        door: "{{ slipway.cli_prefix }}"
+        playbook: "{{ lookup('slipway.platform.playbook_command', 'secret') }}"
+      register: __values
+
+    - name: Hand the needs over
+      ansible.builtin.set_stats:
+        data:
+          slipway_needs: "{{ lookup('slipway.platform.promotion', 'ship_needs', missing_secrets=__values.report) }}"
+
+    - name: End the stage
+      ansible.builtin.import_tasks: tasks/end.yml

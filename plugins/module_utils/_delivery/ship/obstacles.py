@@ -1,0 +1,154 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find what would stop a shipment later, and is known before its first step."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.attestations import Attestations
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.signatures import Signatures
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import summary
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Hop, Route
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.tasks import Remaining, Task
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """``environment``: the one whose steps it stops; "" for all. ``stops``: False if it is only a doubt."""
+
+    environment: str
+    cause: str
+    advice: Sequence[str] = ()
+    stops: bool = True
+
+
+@dataclass(frozen=True)
+class Needs:
+    """What an environment's inventory and store say. The default is that nothing is known to lack.
+
+    ``mistakes``: those of score.yaml. ``secrets``: the report on those without a value. ``missing_key``: its file.
+    """
+
+    services: Collection[str] | None = None
+    mistakes: str = ""
+    secrets: str = ""
+    lock: str = ""
+    unlocked_images: Sequence[str] = ()
+    has_signer: bool = True
+    missing_key: str = ""
+    outputs: Sequence[str] = ()
+    is_known: bool = True
+
+
+def of_checkout(changes: Sequence[str]) -> Iterator[Obstacle]:
+    if changes:
+        cause = f"A version must be a commit, but these files differ from it: {summary.some(changes)}"
+        yield Obstacle("", cause, ["Commit these changes, or stash them. For a submodule: git submodule update"])
+
+
+def of_needs(route: Route, environment: str, needs: Needs) -> Iterator[Obstacle]:
+    if not needs.is_known:
+        yield Obstacle(environment, f"{environment} can't be read from here, so it was not checked.", stops=False)
+    if needs.unlocked_images:
+        cause = f"{needs.lock} has no digest for {summary.some(needs.unlocked_images)}."
+        yield Obstacle("", cause, [f"Run ./slipway {route.first.name} deploy, and commit that file."])
+    unlisted = [name for name in route.services if needs.services is not None and name not in needs.services]
+    if unlisted:
+        cause = f"{environment} lacks {summary.some(unlisted)}, which {route.last.name} gets only through it."
+        yield Obstacle(environment, cause, [f"Add it to slipway_services of {environment}, or use --service."])
+    for report in filter(None, (needs.mistakes, needs.secrets)):
+        first_line, *more_lines = report.splitlines()
+        yield Obstacle(environment, f"{environment}: {first_line}", more_lines)
+
+
+def of_tests(route: Route, hops: Sequence[Hop], untested: Collection[str]) -> Iterator[Obstacle]:
+    """Name the first policy that asks for tests which no build will sign, and nobody else has signed."""
+    for hop in hops:
+        part = hop.policy.part(Attestations)
+        if not (part and any(required.type == "tested" for required in part.required)):
+            continue
+        if lacking := [name for name in untested if not _has_test_result(route, hop, name)]:
+            name = hop.target.name
+            cause = f"{name} asks for a test result, but the score.yaml of {', '.join(lacking)} names no tests."
+            in_build = "Run them in the Containerfile, and write under metadata.slipway: build: {tests: unit}"
+            in_pod = "Tests that need a database can be a smoke.command there."
+            yield Obstacle(name, cause, [in_build, in_pod, f"Or remove `type: tested` from {name}'s policy.yml."])
+            return
+
+
+def _has_test_result(route: Route, hop: Hop, service: str) -> bool:
+    """Another tool may have signed one for an image that is built already."""
+    for environment, tag in ((hop.source, hop.source_tag), (route.first, route.commit.build)):
+        with suppress(SlipwayError):
+            for digest in environment.images.digests([service], tag).values():
+                if environment.images.facts(service, digest, None, "tested", None):
+                    return True
+    return False
+
+
+def of_lost_commits(route: Route, hops: Sequence[Hop], again: str) -> Iterator[Obstacle]:
+    """Name the environments that run a commit which this one does not contain."""
+    for hop in hops:
+        for tag, commit in sorted(_running_commits(route, hop)):
+            contains = route.commit.contains(commit)
+            runs = f"{hop.target.name} runs {tag} from commit {commit[:12]}"
+            if contains is None:
+                doubt = "a shallow clone, or services in other repositories, can't tell whether this one contains it"
+                yield Obstacle(hop.target.name, f"{runs}; {doubt}.", stops=False)
+            elif not contains:
+                advice = ["Pull or merge it first.", f"To take its changes out: {again} --replace"]
+                yield Obstacle(hop.target.name, f"{runs}, which this checkout does not contain.", advice)
+
+
+def _running_commits(route: Route, hop: Hop) -> Iterator[tuple[str, str]]:
+    running = {service: tag for service, tag in hop.target.versions().items() if service in route.services and tag}
+    for tag in set(running.values()):
+        with suppress(SlipwayError):  # the promotion names the access that it lacks
+            recorded = route.recorded_commits(hop.target, tag)
+            commits = {commit for name in running if running[name] == tag for commit in recorded.get(name, ())}
+            yield from ((tag, commit) for commit in commits)
+
+
+def of_approved_plans(route: Route, hops: Sequence[Hop], again: str) -> Iterator[Obstacle]:
+    """Name the approved plans of this version that another commit has made."""
+    for hop in hops:
+        for saved in hop.target.waiting():
+            if _is_rival(route, hop, saved) and (approvals := count_approvals(hop, saved)):
+                commit = (saved.commit or "")[:12]
+                has = f"{approvals} approval{'' if approvals == 1 else 's'}"
+                cause = f"{hop.tag} waits in {hop.target.name} with {has}, but from commit {commit}."
+                keep = f"To carry that plan out: git switch --detach {commit} && {again}"
+                yield Obstacle(hop.target.name, cause, [keep, f"To ask again for this commit: {again} --replace"])
+
+
+def _is_rival(route: Route, hop: Hop, saved: Saved) -> bool:
+    is_of_another_commit = bool(saved.commit) and not route.commit.is_named_by(saved.commit)
+    replaced = [change for change in saved.plan.changes if change.service in route.services and change.digest]
+    return is_of_another_commit and any(change.version == hop.tag for change in replaced)
+
+
+def count_approvals(hop: Hop, saved: Saved) -> int:
+    """Count those of any signer; the gate judges them. An unreadable registry has none."""
+    change = saved.plan.changes[0]
+    with suppress(SlipwayError):
+        approvals = hop.source.images.facts(change.service, change.digest, hop.target.name, "approved", None)
+        return [approval.predicate.get("plan") for approval in approvals].count(saved.plan.hash)
+    return 0
+
+
+def first_task_without_key(route: Route, left: Remaining, needs: Mapping[str, Needs]) -> Task | None:
+    """Return the step at which this run hands over to somebody else."""
+    first_policy = route.hops[0].policy
+    asks_for_evidence = any(gate.evidence(part) for gate, part in first_policy.parts.items())
+    build_must_sign = asks_for_evidence or first_policy.part(Signatures) is not None
+    for task in left.tasks:
+        known = needs.get(task.environment, Needs())
+        must_sign = task.step == "promote" or (task.step == "build" and build_must_sign)
+        if must_sign and (known.missing_key or not known.has_signer):
+            return task
+    return None

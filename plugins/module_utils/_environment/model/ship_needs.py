@@ -1,0 +1,31 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What an environment tells ``ship`` before the first step. Pure functions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+
+
+def secrets(environment: Environment, service: str) -> list[Mapping[str, Any]]:
+    """Return the secrets that a promotion of one service, or of all, needs."""
+    of_services = environment.score["resources"].get("secret", ())
+    wanted = [secret for secret in of_services if service in ("", secret["deliver"]["service"])]
+    return [*wanted, *environment.settings.slipway_secrets]
+
+
+def answer(environment: Environment, signer: Mapping[str, Any], missing_secrets: str) -> dict[str, Any]:
+    """``outputs``: the folders that steps write, whose files so need no commit."""
+    settings = environment.settings
+    outputs = [settings.slipway_state_dir, environment.tree.get("path"), settings.slipway_backups.get("path")]
+    return {
+        "secrets": missing_secrets,
+        "images": [image["image"] for image in environment.score["images"]],
+        "lock": environment.images_lock,
+        "has_signer": bool(signer),
+        "key_file": signer.get("key_file", ""),
+        "outputs": [path for path in outputs if path],
+    }
