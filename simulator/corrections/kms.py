@@ -37,6 +37,7 @@ class Kms(Backend, KmsResponse):
 
     def get_public_key(self) -> str:
         """Add KeySpec, and list only the algorithms of the key's usage. moto omits KeySpec and lists all algorithms."""
+        self._validate_key_id(self._get_param("KeyId"))
         key = self.kms_backend.describe_key(self._get_param("KeyId"))
         answer = json.loads(super().get_public_key())
         del answer["EncryptionAlgorithms" if key.key_usage == "SIGN_VERIFY" else "SigningAlgorithms"]
