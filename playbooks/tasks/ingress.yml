@@ -1,10 +1,4 @@
 ---
-# As a fact, since the role's own inputs would otherwise ask for themselves.
-- name: Note the inventory's values for a cluster that tells none
-  ansible.builtin.set_fact:
-    __slipway_alb: {cidrs: "{{ ingress_cidrs | default([]) }}", tags_allowed: "{{ ingress_tags_allowed | default(false) }}"}
-  tags: ingress
-
 - name: Ensure the gateway
   ansible.builtin.import_role:
     name: slipway.platform.ingress
@@ -26,7 +20,8 @@
     ingress_login: "{{ slipway.login_of_services }}"
     ingress_mesh: "{{ slipway.mesh.joins or __slipway_mesh_needed.mesh | default(false) }}"
     ingress_otlp_url: "{{ slipway.otlp_url }}"
-    ingress_cidrs: "{{ [slipway.cluster.vpc.cidr] if slipway.cluster.vpc is defined else __slipway_alb.cidrs }}"
+    ingress_cidrs: >-
+      {{ [slipway.cluster.vpc.cidr] if slipway.cluster.vpc is defined else __slipway_alb.cidrs | default([]) }}
     ingress_tags: "{{ slipway.tags }}"
-    ingress_tags_allowed: "{{ slipway.cluster.user_tags | default(__slipway_alb.tags_allowed) }}"
+    ingress_tags_allowed: "{{ slipway.cluster.user_tags | default(__slipway_alb.tags_allowed) | default(false) }}"
   tags: ingress

@@ -46,6 +46,7 @@ BESIDE = ("--extra-vars", json.dumps({**SECRET, "eks_endpoint_public_cidrs": [f"
 NOT_WANTED = {
     "cluster_provider is eks": ["node_image.yml", "prefetch.yml", "kind.yml", "late_observability.yml", "observability_facts.yml"],
     "the inventory has a single host": ["Leave each environment to one host"],
+    "the role eks tells the network": ["ingress_network.yml"],
     "the cluster is not OpenShift": ["openshift.yml"],
     "observability_profile is minimal": ["unread_rules.yml"],
     "no other run changes the environment": ["Catch up with other runs", "returned.yml", "outdated.yml"],

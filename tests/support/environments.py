@@ -27,7 +27,6 @@ class Environment:
         manager = VariableManager(loader=self._loader, inventory=inventory)
         self._variables = manager.get_vars(host=inventory.get_host("localhost"), include_hostvars=False)
         self._variables |= trusted(load_yaml(PLAYBOOKS / "vars.yml"))
-        self._variables["__slipway_alb"] = {"cidrs": [], "tags_allowed": False}
         self._variables |= {"ansible_playbook_python": "/usr/bin/python3", "__slipway_oidc": {}} | given
         self._variables["vars"] = dict(self._variables)
 

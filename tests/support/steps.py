@@ -12,7 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.servers.typ
 
 POSSIBLE = {
     "cluster": ["kind", "eks"],
-    "ingress": ["mesh_needed", "ingress", "dns_owner"],
+    "ingress": ["mesh_needed", "ingress_network", "ingress", "dns_owner"],
     "postgres": ["rds_name", "postgres"],
     "servers": list(SERVERS),
     "secrets": ["secrets"],

@@ -21,7 +21,12 @@ def view(environment: Environment, run: Run, saves_files: bool) -> dict[str, lis
     conditions = {
         "kind": {"kind": settings.runs_cluster},
         "eks": {"eks": settings.cluster_provider == "eks"},
-        "ingress": {"mesh_needed": "ingress" in leaving, "ingress": True, "dns_owner": dns.is_on(settings)},
+        "ingress": {
+            "mesh_needed": "ingress" in leaving,
+            "ingress_network": settings.ingress_provider == "aws" and settings.cluster_provider != "eks",
+            "ingress": True,
+            "dns_owner": dns.is_on(settings),
+        },
         "postgres": {"rds_name": settings.postgres_provider == "rds", "postgres": True},
         **{kind: {kind: kind in environment.servers} for kind in SERVERS},
         "secrets": {"secrets": True},
