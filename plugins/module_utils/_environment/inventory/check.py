@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.sc
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import files, names, providers, schema, values
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.files import Files, Origin
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Finding, Verdict, Weight, variable_of
-from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OWN, SETTINGS, STRICT, Catalogue
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OF_REMOVAL, OWN, REPLACED_BY, SETTINGS, STRICT, Catalogue
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import PROVIDERS, Settings
 
 _KEEP = f"if the variable is your own, add its name to {OWN}"
@@ -148,10 +148,21 @@ class _Check:
         if unmet and value not in (None, "", [], {}) and name not in self._used and all(map(self._is_chosen, unmet)):
             chosen = f" with `{first}: {providers.chosen(self.inventory.settings, first)}`" if len(unmet) < 3 and (first := next(iter(unmet))) else ""
             yield Finding(Weight.NOTE, document.at_key((name,), f"has no effect{chosen}", f"remove it, or choose {providers.text(unmet)}"))
+        if not unmet and not variable.typed and name not in self._used:
+            yield from self._set_by_playbooks(name)
         # Nothing reads a setting without an effect, and only Slipway's own playbook picks the keys of certificates_acm.
         harmless = bool(unmet) or name == "certificates_acm"
         for each in self._value(name, document):
             yield replace(each, weight=Weight.DOUBT) if harmless and each.weight is Weight.ERROR else each
+
+    def _set_by_playbooks(self, name: str) -> Iterator[Finding]:
+        """Warn of an input that the playbooks override in some runs, if no other run is left to use it."""
+        given = self.inventory.variables
+        if name in OF_REMOVAL and (state := f"{self.catalogue.roles[name]}_state") not in given:
+            message = f"has no effect without `{state}: absent`, and teardown.yml derives its own value"
+            yield from self._about(name, Weight.NOTE, message, "remove it; slipway_purge says whether data stays")
+        if (other := REPLACED_BY.get(name, "")) in given and self.inventory.value(other):
+            yield from self._about(name, Weight.NOTE, f"has no effect with {other}", "keep one")
 
     def _is_chosen(self, name: str) -> bool:
         """Tell whether a provider is valid and the inventory's own. With ``-e``, it is chosen for one run."""

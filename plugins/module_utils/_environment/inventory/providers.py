@@ -40,7 +40,7 @@ _NEEDS: Mapping[str, Choices] = {
     r"eks_nodegroups": {"eks_nodes": ("managed",)},
     r"cluster_kubeconfig|observability_namespace": {"cluster_provider": ("existing",)},
     r"aws_(account_id|tags)": _ON_AWS,
-    r"aws_network": {"cluster_provider": ("kind", "existing")},
+    r"aws_network|ingress_(cidrs|tags_allowed)": {"cluster_provider": ("kind", "existing")},
     r"aws_registry_environment|registry_(purge|mutable_tags|kms_key|pull_accounts|approvers|pull_through)": {
         "registry_provider": ("ecr",),
     },

@@ -75,6 +75,19 @@ _READ_AND_SET = (
     "ingress_tags_allowed",
 )
 """Inputs that a playbook sets, but from the inventory's own value if there is one."""
+_SET_BY_CALLERS = (
+    "backup_new_store",
+    "release_images",
+    "release_imported",
+    "release_registry",
+    "release_services",
+    "release_signer",
+)
+"""Inputs that site.yml sets outside ``playbooks/tasks/<role>.yml``. A test compares them with all playbooks."""
+OF_REMOVAL = ("eks_keep_data", "ingress_balancers", "postgres_keep_data", "registry_purge", "secrets_recovery_days")
+"""Inputs that count only for ``<role>_state: absent``, and that teardown.yml sets."""
+REPLACED_BY = {"eks_oidc": "slipway_login"}
+"""Inputs that the playbooks derive from another setting, if that has a value."""
 
 
 @dataclass(frozen=True)
@@ -104,6 +117,7 @@ class Catalogue:
         for name, (text, option) in (each for feature in features for each in feature.variables.items()):
             options[name] = {**options.get(name, {}), "description": text, **option}
         given = {name for role in inputs for name in _set_in(collection / f"playbooks/tasks/{role}.yml")}
+        given.update(_SET_BY_CALLERS)
         return cls(options, roles, frozenset(given.intersection(roles) - {*SETTINGS, *_READ_AND_SET}), declared)
 
     @property
