@@ -20,6 +20,7 @@
     absent: "{{ slipway.run.absent }}"
     absent_because: "{{ __slipway_returned.unknown | default('') if slipway.home else 'no results can be read until the inventory is right' }}"
     aws: "{{ slipway.run.aws or omit }}"
+    prerequisites: "{{ lookup('slipway.platform.environment', 'prerequisites') }}"
     lock: "{{ '/run/slipway/' ~ slipway.local_name ~ '.lock' if slipway.run.machine.root else omit }}"
     directory: "{{ slipway_state_dir | default(omit) }}"
   vars:

@@ -10,6 +10,7 @@ short_description: Return the environment of the inventory as a single value
 description:
   - Reads the settings of the inventory and the results of the roles that have run, and returns the values that the playbooks derive from them.
   - The value is computed at each use, so it always includes the results of the roles that ran before.
+  - With the term V(prerequisites), it returns that option of M(slipway.platform.preflight) instead.
 # Without this key, Ansible parses this text again at each use.
 options: {}
 """
@@ -30,17 +31,33 @@ _value:
 
 import os
 from collections.abc import Mapping, Sequence
+from dataclasses import asdict
+from functools import partial
 from typing import Any
 
+from ansible.errors import AnsibleError
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import prerequisites
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup, once
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
 
 
 class LookupModule(EnvironmentLookup):
-    def run(self, terms: Sequence[str], variables: Mapping[str, Any], **_: Any) -> list[dict[str, Any]]:
+    def run(self, terms: Sequence[str], variables: Mapping[str, Any], **_: Any) -> list[Any]:
+        if list(terms) == ["prerequisites"]:
+            value = partial(self._if_known, variables)
+            listed = prerequisites.of(self.environment(variables), self.this_run(variables), value)
+            return [[asdict(prerequisite) for prerequisite in listed]]
+
         def derived() -> dict[str, Any]:
             run = self.this_run(variables)
             return view(self.environment(variables), run, os.environ, started().command, started().door())
 
         return [once("view", variables, derived)]
+
+    def _if_known(self, variables: Mapping[str, Any], name: str) -> Any:
+        """A template that fails must stop only the runs that use it, and their task shows the error."""
+        try:
+            return self.value(variables, name)
+        except AnsibleError:
+            return None

@@ -23,7 +23,7 @@ options:
     type: dict
     default: {}
   checks:
-    description: Conditions that the settings must meet. AWS is only queried if all of them are met.
+    description: Conditions that the settings must meet. AWS is only queried if those about its account are met.
     type: list
     elements: dict
     default: []
@@ -142,12 +142,43 @@ options:
         description: Name of the EKS cluster. If the cluster exists, it must have the tag C(slipway:cluster) with its name.
         type: str
         default: ""
-      zone:
-        description: Name of a hosted zone that the account must have.
-        type: str
-        default: ""
       kubeconfig:
         description: Kubeconfig of an earlier run. If the file exists, it must belong to that cluster.
+        type: path
+  prerequisites:
+    description:
+      - Settings that may still have a placeholder, or name something that Slipway does not create.
+      - A problem of one that the run uses is a finding. Other problems, and lookups without an answer, are warnings.
+    type: list
+    elements: dict
+    default: []
+    version_added: 0.1.0
+    suboptions:
+      variable:
+        description: Name of the setting.
+        type: str
+        required: true
+        choices:
+          - eks_access
+          - eks_endpoint_public_cidrs
+          - ingress_aws
+          - promotion_builder
+          - promotion_from
+          - promotion_policy
+          - promotion_signer
+          - registry_pull_accounts
+          - slipway_backups
+          - slipway_domain
+          - slipway_login
+      used:
+        description: Whether this run uses it.
+        type: bool
+        required: true
+      value:
+        description: Its value.
+        type: raw
+      file:
+        description: The key's file, the policy, or the folder in which the paths of the value begin.
         type: path
   lock:
     description: Path of the lock file. Without it, and in check mode, nothing is locked.

@@ -11,6 +11,7 @@ from typing import Any
 import boto3
 from botocore.config import Config
 
+from simulator.rehearsal.backups import account_of_store
 from simulator.rehearsal.facts import Facts, RehearsalError
 
 
@@ -37,7 +38,7 @@ def other_profile(url: str, credentials: str, facts: Facts) -> str:
     """Return the section of a credentials file for a person in the account of the backups; "" if the inventory names no such profile."""
     if facts.store_profile in ("", facts.profile):
         return ""
-    role = f"arn:aws:iam::{facts.store_account or facts.account}:role/person"
+    role = f"arn:aws:iam::{account_of_store(facts.store_account) or facts.account}:role/person"
     key = clients(url, credentials, facts.region)("sts").assume_role(RoleArn=role, RoleSessionName="person", DurationSeconds=43200)["Credentials"]
     names = {"aws_access_key_id": "AccessKeyId", "aws_secret_access_key": "SecretAccessKey", "aws_session_token": "SessionToken"}
     return f"[{facts.store_profile}]\n" + "".join(f"{name} = {key[member]}\n" for name, member in names.items())

@@ -15,6 +15,12 @@ from simulator import files
 
 KEY = "rehearsal.key"
 """The private key of a further recipient, in the folder around the rehearsal."""
+_EXAMPLE_ACCOUNT, _STAND_IN = "777788889999", "999900001111"
+
+
+def account_of_store(written: str) -> str:
+    """Return the simulated account that keeps the backups. A run refuses the example of a new inventory."""
+    return _STAND_IN if written == _EXAMPLE_ACCOUNT else written
 
 
 def variables(around: Path, region: str, account: str) -> dict[str, Any]:
@@ -28,6 +34,8 @@ def variables(around: Path, region: str, account: str) -> dict[str, Any]:
         ours |= {"registry": {"host": f"{account}.dkr.ecr.{standby}.amazonaws.com/backups"}} if given.get("registry") else {}
     ours["drill"] = {"skip_start": ["*"]}  # this cluster enforces no network policy, so a drill would refuse to start any service
     ours["recipients"] = [*(given.get("recipients") or ()), str(_public_key(around / KEY))]
+    if owner := (given.get("store") or {}).get("account"):
+        ours["store"] = given["store"] | {"account": account_of_store(str(owner))}
     if (given.get("store") or {}).get("endpoint"):
         ours["store"] = {"bucket": "slipway-rehearsal-backups", "region": region}
     return {"slipway_backups": ours}

@@ -122,7 +122,7 @@ AGAIN = {
     "iam ListRoles": 4,
     "kms ListAliases": 3,
     "rds DescribeDBInstances": 4,
-    "route53 ListHostedZonesByName": 4,
+    "route53 ListHostedZonesByName": 5,  # the first check asks as the modules do
     "route53 ListResourceRecordSets": 4,
     # Each module for backups opens the store, and reads its password.
     **{f"s3 {name}": 5 for name in ("DeleteObject", "GetBucketPolicy", "GetObject", "GetObjectLockConfiguration", "HeadObject", "ListObjectsV2", "PutObject")},

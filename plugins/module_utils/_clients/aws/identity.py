@@ -27,21 +27,33 @@ class Meant:
     account_id: str
     cluster: str = ""
     kubeconfig: Path | None = None
-    zone: str = ""
+
+
+@dataclass(frozen=True)
+class Compared:
+    """``caller``: the account of the credentials; "" if a call has failed."""
+
+    findings: list[str]
+    caller: str = ""
 
 
 def findings(aws: Aws, meant: Meant) -> list[str]:
     """Return one text for each difference from the inventory and each thing that can't be checked. All calls only read."""
+    return compare(aws, meant).findings
+
+
+def compare(aws: Aws, meant: Meant) -> Compared:
     try:
         caller = aws.call("sts", "get_caller_identity")
         if caller["Account"] != meant.account_id:
-            return [
+            other = (
                 f"the credentials belong to AWS account {caller['Account']} ({caller['Arn']}), but the inventory of {meant.environment} names account "
                 f"{meant.account_id}: choose others with aws_profile or AWS's environment variables, or correct aws_account_id"
-            ]
-        return [*(_of_cluster(aws, meant) if meant.cluster else ()), *(_of_zone(aws, meant) if meant.zone else ())]
+            )
+            return Compared([other], caller["Account"])
+        return Compared(list(_of_cluster(aws, meant)) if meant.cluster else [], caller["Account"])
     except SlipwayError as error:
-        return [error.message + _unknown_region(aws)]
+        return Compared([error.message + _unknown_region(aws)])
 
 
 def _unknown_region(aws: Aws) -> str:
@@ -67,13 +79,6 @@ def _of_cluster(aws: Aws, meant: Meant) -> Iterator[str]:
         yield f"cluster {where} was not created by this project (it has no tag {CLUSTER_TAG}={meant.cluster}): choose another eks_name, or give it that tag"
     if server and cluster.get("endpoint") and server != cluster["endpoint"]:
         yield f"{meant.kubeconfig} belongs to a cluster at {server}, but {where} is at {cluster['endpoint']}: remove the file, the next run writes it again"
-
-
-def _of_zone(aws: Aws, meant: Meant) -> Iterator[str]:
-    """The role ingress would find this only after the cluster has been paid for."""
-    following = aws.call("route53", "list_hosted_zones_by_name", DNSName=meant.zone, MaxItems="1")["HostedZones"]
-    if not any(zone["Name"].removesuffix(".") == meant.zone for zone in following):
-        yield f"ingress_aws.zone: account {meant.account_id} has no hosted zone {meant.zone}: name yours, or create it"
 
 
 def _server(kubeconfig: Path | None) -> str:

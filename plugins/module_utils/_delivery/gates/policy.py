@@ -99,13 +99,24 @@ class Policy:
 
 def load(path: Path, keys: bool = True) -> Policy:
     """Read a policy and, if asked, its keys and OpenVEX files. Raise ``InvalidInput`` with all problems at once, each with line and column."""
+    document = _checked(path)
+    paths, prints = _keys(document, path.parent) if keys else ({}, {})
+    policy = _policy(document, paths, prints, _vex(document, path.parent) if keys else {})
+    return replace(policy, warnings=tuple(str(each) for each in document.warnings))
+
+
+def missing_keys(path: Path) -> list[str]:
+    """Return the names of the keys whose files do not exist. Raise ``InvalidInput`` if the policy can't be read."""
+    files = _checked(path).data["keys"]
+    return [name for name, file in files.items() if not _place(path.parent, file).exists()]
+
+
+def _checked(path: Path) -> Document:
     text = text_in(path, limits.POLICY, f"every environment that receives promotions needs a {FILE_NAME}")
     document, problems = (None, [text]) if isinstance(text, Problem) else check_text(text, str(path))
     if document is None or problems:
         raise refuse(problems)
-    paths, prints = _keys(document, path.parent) if keys else ({}, {})
-    policy = _policy(document, paths, prints, _vex(document, path.parent) if keys else {})
-    return replace(policy, warnings=tuple(str(each) for each in document.warnings))
+    return document
 
 
 def check_text(text: str, file: str) -> tuple[Document | None, list[Problem]]:

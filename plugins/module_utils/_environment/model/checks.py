@@ -16,8 +16,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 COMMON = ("slipway_environment", "slipway_namespace", "slipway_domain", "slipway_services", "slipway_secrets", "slipway_project_dir", "slipway_state_dir")
 """Settings of every environment, besides its providers."""
 
-# The accounts of the inventories that come with Slipway. AWS uses them in its documentation, but they may belong to somebody.
-_EXAMPLE_ACCOUNTS = {"111122223333", "444455556666"}
 _ACCOUNT = ("aws_account_id", "aws_region")
 _NEEDED_BY = {
     ("cluster_provider", "existing"): ("cluster_kubeconfig",),
@@ -130,9 +128,6 @@ def _observability(settings: Settings) -> Iterator[str]:
 
 def _account(settings: Settings) -> Iterator[str]:
     account, region = settings.aws_account_id, settings.aws_region
-    strangers = _EXAMPLE_ACCOUNTS & {str(each) for each in settings.registry_pull_accounts}
-    if strangers and re.fullmatch("[0-9]{12}", account) and account not in _EXAMPLE_ACCOUNTS:
-        yield f"registry_pull_accounts has the example account {min(strangers)}: write the account that copies images from here, or [] until there is one"
     if account and not re.fullmatch("[0-9]{12}", account):
         yield f"aws_account_id is {account}: an account ID has 12 digits; write it in quotes, or YAML drops a leading 0"
     if region and not re.fullmatch("[a-z]{2}(-[a-z]+)+-[0-9]+", region):

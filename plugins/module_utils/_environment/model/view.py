@@ -109,7 +109,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "versions": run.versions,
         "missing": dict.fromkeys(checks.missing(settings), ""),
         "mistakes": [{"that": False, "otherwise": mistake} for mistake in mistakes],
-        "aws": _account(settings, run) if settings.on_aws and not run.switches.offline else {},
+        "aws": _account(settings) if settings.on_aws and not run.switches.offline else {},
         "machine": machine.needs(settings, environment.results, run, environ),
     }
 
@@ -188,14 +188,12 @@ def _observability(environment: Environment) -> dict[str, Any]:
     }
 
 
-def _account(settings: Settings, run: Run) -> dict[str, str]:
+def _account(settings: Settings) -> dict[str, str]:
     """Return the account, region and cluster of the inventory. The kubeconfig of an earlier run shows whether it is still the same cluster."""
-    needs_zone = settings.ingress_provider == "aws" and "ingress" in run.roles and not settings.ingress_aws.get("zone_id")
     return {
         "region": settings.aws_region,
         "profile": settings.aws_profile,
         "account_id": settings.aws_account_id,
         "cluster": settings.eks_name if settings.cluster_provider == "eks" else "",
         "kubeconfig": f"{settings.slipway_state_dir}/kubeconfig",
-        "zone": settings.zone if needs_zone else "",
     }

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -17,13 +18,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import identity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
-from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Judge, Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Judge, Verdict, variable_of
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import preflight as checks
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import prerequisites
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import results as kept
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import summary as summaries
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import cache, guest, state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.backend import StateBackend
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import OWN_KUBECONFIG, own_kubeconfig
+
+_WAY_TO_AWS = {"aws_account_id", "aws_region", "aws_profile"}
 
 
 @dataclass(frozen=True)
@@ -39,9 +44,12 @@ def preflight(params: dict[str, Any], check_mode: bool, progress: Progress, star
     disk = {str(path): float(size) for path, size in params.pop("disk").items()}
     wrong = [each["otherwise"] for each in params.pop("checks") if not each["that"]]
     verdict = judge(wrong) if params.pop("inventory") else Verdict(wrong)
-    meant = aws and aws["account_id"] and aws["region"]
-    found = _elsewhere(params["environment"], aws, progress) if meant and not verdict.mistakes else verdict.mistakes
-    request = checks.Request(**params, started=started, ports=ports, disk=disk, elsewhere=found, warnings=verdict.warnings)
+    account, differences = _account(params["environment"], aws, wrong, progress)
+    wanted = [Prerequisite(**item) for item in params.pop("prerequisites")]
+    lacking = prerequisites.judge(wanted, account)
+    mistakes = [*verdict.mistakes, *differences, *lacking.mistakes]
+    warnings = [*verdict.warnings, *lacking.warnings]
+    request = checks.Request(**params, started=started, ports=ports, disk=disk, elsewhere=mistakes, warnings=warnings)
     result = checks.check(request, checks.this_machine())
     if lock and not check_mode:
         # The parent of this worker is ansible-playbook: the lock ends with it.
@@ -53,9 +61,22 @@ def preflight(params: dict[str, Any], check_mode: bool, progress: Progress, star
     return replace(result, changed=True)
 
 
-def _elsewhere(environment: str, aws: dict[str, Any], progress: Progress) -> list[str]:
+def _account(
+    environment: str,
+    aws: dict[str, Any] | None,
+    mistakes: Sequence[str],
+    progress: Progress,
+) -> tuple[prerequisites.Account, list[str]]:
+    """Return the account, and its differences from the inventory. Only a mistake in the way to it keeps AWS unasked."""
+    if not aws:
+        return prerequisites.Account(identity.Meant(environment, "")), []
     kubeconfig = Path(aws["kubeconfig"]) if aws["kubeconfig"] else None
-    return identity.findings(connect(aws, progress), identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig, aws["zone"]))
+    meant = identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig)
+    if not (aws["account_id"] and aws["region"]) or _WAY_TO_AWS.intersection(map(variable_of, mistakes)):
+        return prerequisites.Account(meant), []
+    connection = connect(aws, progress)
+    compared = identity.compare(connection, meant)
+    return prerequisites.Account(meant, connection, compared.caller), compared.findings
 
 
 def results(params: dict[str, Any], check_mode: bool, progress: Progress) -> kept.Kept:

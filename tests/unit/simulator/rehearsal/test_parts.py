@@ -20,7 +20,7 @@ from support.aws import running
 from support.tree import CHECKOUT
 
 from simulator.record import Call
-from simulator.rehearsal import account, facts, lock, process, report, resolver
+from simulator.rehearsal import account, backups, facts, lock, process, report, resolver
 from simulator.rehearsal.facts import Facts, RehearsalError
 from simulator.rehearsal.run import Rehearsal
 from simulator.world.parts import REAL, Part
@@ -40,6 +40,13 @@ COREFILE = """.:53 {
 
 def call(service: str, operation: str, resource: str, write: bool = False, source: str = "moto") -> Call:
     return Call("2026-11-22T00:00:00+00:00", service, "eu-central-1", "1", operation, write, resource, 200, "", source, {}, 1.0, "")
+
+
+def test_the_backups_go_to_another_account_than_the_example(tmp_path: Path) -> None:
+    for written, simulated_account in (("777788889999", "999900001111"), ("123456789012", "123456789012")):
+        (tmp_path / "backups.json").write_text(json.dumps({"store": {"bucket": "shop", "account": written}}))
+        store = backups.variables(tmp_path, "eu-central-1", "444455556666")["slipway_backups"]["store"]
+        assert store == {"bucket": "shop", "account": simulated_account}
 
 
 # -- ports

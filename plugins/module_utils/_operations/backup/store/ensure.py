@@ -20,7 +20,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, bucket, folder, identity, keys, object_storage, store
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.store import Label, Memory, Store
 
-_NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a disaster: list files with public keys, such as [inventories/keys/ada.age.pub]"
 People = dict[str, list[str]]
 """The public keys of each recipient."""
 
@@ -103,7 +102,7 @@ def plan(given: Given, new_store: bool, check_mode: bool, progress: Progress) ->
     copied = {} if people else _copied(given, label, progress)
     if given.key or label is None or people != label.recipients:
         _try_keys(given, people or copied, progress)
-    warnings += [_NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
+    warnings += [keys.NOBODY] if not people and isinstance(given.settings.store, Bucket) else []
     return Plan(given, place, memory, label, password, people, copied, options, warnings)
 
 
@@ -181,7 +180,7 @@ def _people(given: Given, check_mode: bool, progress: Progress) -> People:
     if isinstance(where, Bucket):
         _check_bucket(given, where)
         if not given.settings.recipients and not check_mode:  # a first look at the plan and its cost needs no key
-            raise InvalidInput(_NOBODY)
+            raise InvalidInput(keys.NOBODY)
     elif not given.embedded:
         raise InvalidInput(f"{NAME}.store is a folder of this machine, which only the embedded cluster can reach: write bucket, and region or endpoint")
     elif given.state_dir and any(where.path.is_relative_to(each.resolve()) for each in (Path(given.state_dir), given.project_dir / ".slipway")):

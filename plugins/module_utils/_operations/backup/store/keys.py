@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 GENERATED = "generated"
 """The recipient of a folder for which the inventory names nobody."""
+NOBODY = f"{NAME}.recipients is empty, so nobody could open the backups after a disaster: list files with public keys, such as [inventories/keys/ada.age.pub]"
 _SECONDS = 60.0
 _PUBLIC = re.compile(r"(age1[0-9a-z]{50,}|ssh-(?:ed25519|rsa) [A-Za-z0-9+/=]+)(?: .*)?")
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-----")

@@ -127,12 +127,6 @@ def test_a_shared_cluster_is_described_alike_by_all_its_environments() -> None:
     assert found[0].hosts == [], "CloudWatch has the pages"
 
 
-def test_the_example_account_may_not_pull_images_of_a_real_one() -> None:
-    given = {"cluster_provider": "eks", "eks_zones": ["a", "b"], "registry_pull_accounts": [444455556666]}
-    assert not [mistake for mistake in checks.mistakes(read(**given, aws_account_id="111122223333")) if "example account" in mistake]
-    assert [mistake for mistake in checks.mistakes(read(**given, aws_account_id="123456789012")) if "example account 444455556666" in mistake]
-
-
 def test_the_gateway_serves_the_pages_if_there_are_any() -> None:
     given = {"slipway_environment": "local", "slipway_namespace": "hello", "slipway_domain": "localhost"}
     found = [Environment(read(**given, observability_profile=profile), Results({}), {"hosts": ["hello.localhost"]}) for profile in ("off", "full")]

@@ -1,0 +1,91 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings that name something which Slipway does not create, and whether a run uses each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, is_on
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings, Value
+
+_OF_SITE = ("build", "provision", "deploy")
+_OF_BUILD = {"registry", "image"}
+
+
+@dataclass(frozen=True)
+class Prerequisite:
+    """An item of the option ``prerequisites`` of ``preflight``. ``file``: the path that belongs to ``value``."""
+
+    variable: str
+    used: bool
+    value: Any = None
+    file: str | None = None
+
+
+def of(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
+    """Return all for the stages of site.yml. A promotion or a rebuild may be urgent, and gets only those it uses."""
+    if run.switches.offline or run.stage not in (*_OF_SITE, "promote", "rebuild"):
+        return []
+    settings, roles = environment.settings, _roles(run)
+    listed = [*_of_cluster(settings, roles, value), *_of_account(settings, run, roles, value)]
+    listed += _of_backups(settings, run, roles)
+    if run.stage in _OF_SITE:
+        return [*listed, *_of_keys(environment, run, roles, value)]
+    return [prerequisite for prerequisite in listed if prerequisite.used]
+
+
+def _roles(run: Run) -> set[str]:
+    builds_only = run.stage == "build" and not run.switches.deploys
+    return _OF_BUILD.intersection(run.roles) if builds_only else set(run.roles)
+
+
+def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[Prerequisite]:
+    if settings.cluster_provider != "eks":
+        return
+    if not is_on(value("eks_api_reachable")):
+        yield Prerequisite("eks_endpoint_public_cidrs", "eks" in roles, value("eks_endpoint_public_cidrs"))
+    yield Prerequisite("eks_access", "eks" in roles, value("eks_access"))
+    if not (settings.own["slipway_login"] or value("eks_oidc")):
+        yield Prerequisite("slipway_login", False, file=promotion_settings.policy(value))
+
+
+def _of_account(settings: Settings, run: Run, roles: set[str], value: Value) -> Iterator[Prerequisite]:
+    if settings.ingress_provider == "aws":
+        yield Prerequisite("ingress_aws", "ingress" in roles, settings.ingress_aws)
+        yield Prerequisite("slipway_domain", False, settings.slipway_domain)
+    if settings.registry_provider == "ecr":
+        yield Prerequisite("registry_pull_accounts", "registry" in roles, list(settings.registry_pull_accounts))
+    if settings.on_aws:
+        yield Prerequisite("promotion_from", run.promotes and not run.rolls_back, value("promotion_from"))
+
+
+def _of_backups(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prerequisite]:
+    """A first look at the plan and its cost needs neither keys nor the bucket."""
+    if settings.slipway_backups:
+        used = "backup" in roles and not run.checks
+        yield Prerequisite("slipway_backups", used, settings.slipway_backups, settings.slipway_project_dir or None)
+
+
+def _of_keys(environment: Environment, run: Run, roles: set[str], value: Value) -> Iterator[Prerequisite]:
+    settings, results = environment.settings, environment.results
+    only_promoted = "release" in results and "image" not in results
+    signs_images = "image" in roles and not (only_promoted or value("image_order_dir"))
+    signs_release = "release" in roles and not settings.slipway_tree
+    builder, signer = value("promotion_builder"), value("promotion_signer")
+    if builder:
+        yield _signer("promotion_builder", signs_images and not run.checks, builder)
+    if signer:
+        signs = signs_release or (signs_images and builder is None)
+        yield _signer("promotion_signer", signs and not run.checks, signer)
+    if settings.on_aws:
+        yield Prerequisite("promotion_policy", False, {"signed": bool(signer)}, promotion_settings.policy(value))
+
+
+def _signer(variable: str, used: bool, signer: Any) -> Prerequisite:
+    key_file = signer.get("key_file") if isinstance(signer, Mapping) else None
+    return Prerequisite(variable, used, signer, key_file if isinstance(key_file, str) else None)

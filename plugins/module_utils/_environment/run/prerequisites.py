@@ -1,0 +1,225 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the placeholders of an inventory, and look up what it names but Slipway does not create. All calls only read.
+
+A value of the wrong type gives no problem here: the check of the inventory names it.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.identity import Meant
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import unreadable
+from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options as signing
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam import principals
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import options as route53
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.route53 import zones
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import settings as backups
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import keys
+
+# The accounts of the shipped inventories. AWS uses them in its documentation, but they may belong to somebody.
+_EXAMPLE_ACCOUNTS = {"111122223333", "444455556666"}
+_EXAMPLE_OF_BACKUPS = "777788889999"
+_EXAMPLE_DOMAIN = "example.com"
+
+
+@dataclass(frozen=True)
+class Problem:
+    """``certain``: a run that uses the setting would fail, or do harm. Otherwise it is only a warning."""
+
+    text: str
+    certain: bool = True
+
+
+@dataclass(frozen=True)
+class Account:
+    """The inventory's account. ``caller``: the account of the credentials; "" if AWS has not told it."""
+
+    meant: Meant
+    aws: Aws | None = None
+    caller: str = ""
+
+    @property
+    def id(self) -> str:
+        """While the inventory has an example, the user will write the account of the credentials there."""
+        is_example = self.meant.account_id in _EXAMPLE_ACCOUNTS
+        return self.caller if self.caller and is_example else self.meant.account_id
+
+    @property
+    def is_example(self) -> bool:
+        """Whether the whole inventory is still the example, as in a rehearsal."""
+        return self.id in _EXAMPLE_ACCOUNTS
+
+    @property
+    def is_reached(self) -> bool:
+        return self.aws is not None and self.caller == self.id
+
+    def reached(self) -> Aws:
+        if self.aws is None or not self.is_reached:
+            raise Unreachable("this run does not reach the inventory's account")
+        return self.aws
+
+    @cached_property
+    def lacks_cluster(self) -> bool:
+        """A kubeconfig of an earlier run spares the call."""
+        if self.meant.kubeconfig and self.meant.kubeconfig.exists():
+            return False
+        return not self.is_reached or self.reached().find("eks", "describe_cluster", name=self.meant.cluster) is None
+
+
+def judge(prerequisites: Iterable[Prerequisite], account: Account) -> Verdict:
+    """Return the certain problems of what the run uses as mistakes, and all others as warnings."""
+    mistakes, warnings = [], []
+    for prerequisite in prerequisites:
+        for problem in _problems(prerequisite, account):
+            if problem.certain and prerequisite.used:
+                mistakes.append(problem.text)
+            else:
+                warnings.append(f"{problem.text}; this run does not need it" if problem.certain else problem.text)
+    return Verdict(mistakes, warnings)
+
+
+def _problems(prerequisite: Prerequisite, account: Account) -> Iterator[Problem]:
+    try:
+        yield from _CHECKS[prerequisite.variable](prerequisite, account)
+    except SlipwayError as error:
+        yield Problem(f"{prerequisite.variable} could not be checked: {error.message}", certain=False)
+
+
+def _endpoint(cidrs: Prerequisite, account: Account) -> Iterator[Problem]:
+    if not cidrs.value and account.lacks_cluster:
+        yield Problem(
+            "eks_endpoint_public_cidrs is empty, so nothing outside the new VPC would reach the cluster's API: "
+            "write the public address of this machine, such as [203.0.113.7/32]"
+        )
+
+
+def _access(access: Prerequisite, account: Account) -> Iterator[Problem]:
+    """EKS has accepted the entries of a cluster that exists, and its role reports a new one that is wrong."""
+    written = [_text(entry, "principal_arn") for entry in _items(access.value)]
+    arns = [arn.replace(f"::{account.meant.account_id}:", f"::{account.id}:") for arn in written if arn]
+    if not arns or not account.lacks_cluster:
+        return
+    try:
+        answer = principals.look_up(account.reached(), arns)
+    except InvalidInput as error:
+        yield Problem(f"eks_access: {error.message.removeprefix('principals: ')}")
+        return
+    for arn, correct in answer.missing.items():
+        advice = f"write {correct}" if correct else "create it, or remove it from eks_access"
+        yield Problem(f"eks_access names {arn}, which does not exist: {advice}")
+    yield from (Problem(f"eks_access: {warning}", certain=False) for warning in answer.warnings)
+
+
+def _login(login: Prerequisite, account: Account) -> Iterator[Problem]:
+    """It is optional, so only the first run of an environment with a policy mentions it."""
+    if Path(login.file or "").is_file() and account.lacks_cluster:
+        yield Problem("slipway_login is not set, so only eks_access lets people reach the cluster", certain=False)
+
+
+def _zone(ingress: Prerequisite, account: Account) -> Iterator[Problem]:
+    name, zone_id = _text(ingress.value, "zone"), _text(ingress.value, "zone_id")
+    if not (name or zone_id):
+        return
+    selector = route53.place({"zone": "" if zone_id else name, "zone_id": zone_id, "private": False})
+    try:
+        zones.find(account.reached(), selector)
+    except NotFound:
+        key, wanted = ("zone_id", f"hosted zone {zone_id}") if zone_id else ("zone", f"public hosted zone {name}")
+        yield Problem(f"ingress_aws.{key}: account {account.id} has no {wanted}: name yours, or create it")
+    except Conflict as error:
+        yield Problem(f"ingress_aws.{error.message}")
+
+
+def _domain(domain: Prerequisite, _account: Account) -> Iterator[Problem]:
+    if f".{domain.value}".endswith(f".{_EXAMPLE_DOMAIN}"):
+        yield Problem(f"slipway_domain is in {_EXAMPLE_DOMAIN}: write your domain, and its zone in ingress_aws", False)
+
+
+def _pulling(accounts: Prerequisite, account: Account) -> Iterator[Problem]:
+    for example in sorted(_EXAMPLE_ACCOUNTS.intersection(map(str, _items(accounts.value)))):
+        advice = "write the account that copies images from here, or [] until there is one"
+        yield Problem(f"registry_pull_accounts has the example account {example}: {advice}", not account.is_example)
+
+
+def _source(source: Prerequisite, account: Account) -> Iterator[Problem]:
+    registry = re.match(r"(\d{12})\.dkr\.ecr", str(source.value))
+    if registry and registry[1] in _EXAMPLE_ACCOUNTS - {account.id}:
+        advice = "write the registry from which promotions copy"
+        yield Problem(f"promotion_from has the example account {registry[1]}: {advice}", not account.is_example)
+
+
+def _backups(given: Prerequisite, account: Account) -> Iterator[Problem]:
+    settings = backups.read(given.value, account.meant.environment, Path(given.file or ""))
+    if isinstance(settings.store, backups.Bucket):
+        if settings.store.account == _EXAMPLE_OF_BACKUPS:
+            advice = "write the account that keeps the backups, and your profile for it in store.profile"
+            yield Problem(f"{backups.NAME}.store.account is the example account {_EXAMPLE_OF_BACKUPS}: {advice}")
+        if not settings.recipients:
+            yield Problem(keys.NOBODY)
+    for file in settings.recipients:
+        try:
+            keys.recipients([file])
+        except InvalidInput as error:
+            yield Problem(error.message)
+
+
+def _signer(signer: Prerequisite, account: Account) -> Iterator[Problem]:
+    """A key in a file is only opened, since its password takes time."""
+    in_kms, in_vault = _text(signer.value, "kms_key"), _text(signer.value, "transit_key")
+    if in_kms and account.meant.account_id:
+        account.reached()  # another account would lack the key
+    if in_kms or in_vault:
+        try:
+            signing.signer(signer.value)
+        except (NotFound, InvalidInput) as error:
+            yield Problem(f"{signer.variable}: the key {in_kms or in_vault} can't sign: {error.message}")
+    elif signer.file and (trouble := unreadable(Path(signer.file))):
+        advice = "correct key_file, or create the key"
+        yield Problem(f"{signer.variable}: the key {signer.file} can't be read ({trouble}): {advice}")
+
+
+def _policy(given: Prerequisite, _account: Account) -> Iterator[Problem]:
+    file = Path(given.file or "")
+    if not file.is_file():
+        return
+    if not given.value["signed"]:
+        yield Problem("promotion_signer is not set, and promotions need a key that signs their records", certain=False)
+    if names := policy.missing_keys(file):
+        advice = "create them (docs/deliver/pipelines.md), or remove them from the policy"
+        yield Problem(f"{file.name} names signing keys that do not exist ({', '.join(names)}): {advice}")
+
+
+def _items(value: Any) -> list[Any]:
+    return value if isinstance(value, list) else []
+
+
+def _text(mapping: Any, key: str) -> str:
+    value = mapping.get(key) if isinstance(mapping, Mapping) else None
+    return value if isinstance(value, str) else ""
+
+
+_CHECKS: Mapping[str, Callable[[Prerequisite, Account], Iterator[Problem]]] = {
+    "eks_endpoint_public_cidrs": _endpoint,
+    "eks_access": _access,
+    "slipway_login": _login,
+    "ingress_aws": _zone,
+    "slipway_domain": _domain,
+    "registry_pull_accounts": _pulling,
+    "promotion_from": _source,
+    "slipway_backups": _backups,
+    "promotion_builder": _signer,
+    "promotion_signer": _signer,
+    "promotion_policy": _policy,
+}

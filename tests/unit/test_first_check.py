@@ -1,0 +1,217 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The first check names all that a run lacks, refuses only for what the run uses, and writes nothing."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support import aws as simulated
+from support import kube_api
+from support.actions import run
+from support.environments import Environment
+from support.playbooks import ansible_playbook
+from support.tree import CHECKOUT
+
+from simulator.faults import Fault
+
+EXAMPLE, OWN = "444455556666", "123456789012"
+SIGNER = {"name": "prod", "kms_key": "alias/slipway-prod", "kms_region": simulated.REGION}
+SITE = {"slipway_stage": "build", "__slipway_deploys": True}
+USED_BY = {
+    "eks_endpoint_public_cidrs": {"eks"},
+    "eks_access": {"eks"},
+    "ingress_aws": {"ingress"},
+    "slipway_backups": {"backup"},
+    "registry_pull_accounts": {"registry"},
+    "promotion_signer": {"image", "release"},
+    "promotion_from": set(),
+}
+NEVER_NEEDED = {"slipway_domain", "slipway_login", "policy"}
+
+
+@pytest.fixture
+def account(monkeypatch: pytest.MonkeyPatch) -> Iterator[simulated.Aws]:
+    with simulated.running(account_id=OWN) as running:
+        running.into(monkeypatch)
+        yield running
+
+
+@pytest.fixture
+def project(tmp_path: Path) -> Path:
+    made = ansible_playbook("slipway.platform.new", extra={"path": str(tmp_path / "shop"), "service": "shop"})
+    assert made.returncode == 0, made.stdout
+    return tmp_path / "shop"
+
+
+def checked(folder: Path, playbook: Mapping[str, Any] = SITE, **given: Any) -> tuple[list[str], list[str]]:
+    """Return the findings and the warnings for the shipped prod in an account of one's own."""
+    prod = Environment("prod", **{**playbook, "aws_account_id": OWN, "slipway_state_dir": str(folder), **given})
+    wanted = prod.of("lookup('slipway.platform.environment', 'prerequisites')")
+    aws, mistakes = prod.of("slipway.run.aws") | {"attempts": 1}, prod.of("slipway.run.mistakes")
+    result = run("preflight", environment="prod", aws=aws, checks=mistakes, prerequisites=wanted)
+    assert "findings" in result or not result.get("failed"), result
+    return result.get("findings", []), list(result.get("warnings", ()))
+
+
+def variables(lines: list[str]) -> set[str]:
+    return {re.split(r"\W", line)[0] for line in lines}
+
+
+def create_zone(account: simulated.Aws, reference: str = "a", **options: Any) -> None:
+    account.client("route53").create_hosted_zone(Name="example.com", CallerReference=reference, **options)
+
+
+@pytest.mark.parametrize("credentials", [EXAMPLE, OWN])
+def test_a_new_project_hears_of_everything_in_its_first_run(project: Path, credentials: str) -> None:
+    mistakes = {"promotion_signer": SIGNER, "eks_nat": "sometimes", "eks_zones": ["eu-central-1a"]}
+    with simulated.running(account_id=credentials) as account:
+        done = ansible_playbook("site.yml", "-i", "prod", folder=project, extra=mistakes, environ=account.environ)
+        assert (done.returncode, account.writes) == (2, {})
+    said = " ".join(done.stdout.split())
+    named = [
+        "EKS needs two zones",
+        "eks_endpoint_public_cidrs is empty",
+        *(f"arn:aws:iam::{credentials}:role/slipway-{role}, which" for role in ("admins", "deliver-prod", "readers")),
+        f"account {credentials} has no public hosted zone example.com",
+        "slipway_domain is in example.com",
+        "slipway_backups.recipients is empty",
+        "slipway_backups.store.account is the example account 777788889999",
+        "promotion_from has the example account 111122223333",
+        "the key alias/slipway-prod can't sign",
+        "signing keys that do not exist (ci, stage, prod, alice, bob, carol)",
+        "slipway_login is not set",
+        "add a receiver to observability_receivers",
+    ]
+    assert [text for text in named if text not in said] == [], done.stdout
+    assert ("correct aws_account_id" in said) == (credentials == OWN)
+    assert not (project / ".slipway/prod").exists()
+
+
+def test_a_check_of_a_new_project_needs_neither_root_nor_keys(project: Path) -> None:
+    filled_in = {"eks_endpoint_public_cidrs": ["203.0.113.7/32"], "eks_access": []}
+    user = ("unshare", "--map-user=1000", "--map-group=1000") if os.geteuid() == 0 else ()
+    with simulated.running(account_id=EXAMPLE) as account:
+        create_zone(account)
+        account.log.clear()
+        command = ("site.yml", "-i", "prod", "--check")
+        done = ansible_playbook(*command, folder=project, extra=filled_in, environ=account.environ, through=user)
+        assert (done.returncode, account.writes) == (0, {}), done.stdout
+    assert "slipway_backups.recipients is empty" in " ".join(done.stdout.split())
+
+
+def test_a_load_balancer_for_an_own_cluster_takes_its_network_from_the_inventory(project: Path, tmp_path: Path) -> None:
+    with (project / "prod/group_vars/all.yml").open("a") as inventory:
+        inventory.write("ingress_cidrs: [10.77.0.0/16]\n")
+    with simulated.running(account_id=EXAMPLE) as account, kube_api.running() as cluster:
+        create_zone(account)
+        own = {"cluster_provider": "existing", "cluster_kubeconfig": str(cluster.kubeconfig(tmp_path))}
+        own |= {"postgres_provider": "local", "observability_profile": "off", "slipway_backups": {}}
+        command = ("site.yml", "-i", "prod", "--check", "--tags", "registry,ingress")
+        done = ansible_playbook(*command, folder=project, extra=own, environ=account.environ)
+    assert done.returncode == 0, done.stdout
+    assert "ingress_cidrs" not in done.stdout
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_only_the_roles_of_a_run_stop_it(account: simulated.Aws, tmp_path: Path, seed: int) -> None:
+    tags = random.Random(seed).sample(["registry", "image", "eks", "ingress", "postgres", "release", "backup"], 2)
+    given = {"promotion_signer": SIGNER, "registry_pull_accounts": [111122223333]}
+    findings, warnings = checked(tmp_path, ansible_run_tags=tags, **given)
+    used = {name for name, roles in USED_BY.items() if roles.intersection(tags)}
+    assert variables(findings) == used
+    assert variables(warnings) == USED_BY.keys() - used | NEVER_NEEDED
+
+
+@pytest.mark.parametrize(
+    ("playbook", "refused"),
+    [
+        ({"slipway_stage": "build"}, set()),
+        ({"slipway_stage": "promote"}, {"promotion_from"}),
+        ({"slipway_stage": "promote", "rollback": True}, set()),
+        ({"slipway_stage": "teardown"}, set()),
+    ],
+)
+def test_other_playbooks_stop_for_less(account: simulated.Aws, tmp_path: Path, playbook: Any, refused: Any) -> None:
+    findings, _ = checked(tmp_path, playbook)
+    assert variables(findings) == refused
+
+
+@pytest.mark.parametrize("fault", [{"kind": "error", "code": "AccessDenied", "status": 403}, {"kind": "failed"}])
+def test_a_lookup_without_an_answer_is_a_warning(account: simulated.Aws, tmp_path: Path, fault: dict[str, Any]) -> None:
+    account.faults.extend(Fault(service=service, times=None, **fault) for service in ("route53", "iam", "kms"))
+    findings, warnings = checked(tmp_path, promotion_signer=SIGNER)
+    account.violations.clear()  # not every service documents these errors
+    assert variables(findings) == {"eks_endpoint_public_cidrs", "slipway_backups"}
+    unknown = [line for line in warnings if "could not be" in line]
+    assert variables(unknown) == {"eks_access", "ingress_aws", "promotion_signer"}
+
+
+def test_another_real_account_is_not_searched(account: simulated.Aws, tmp_path: Path) -> None:
+    findings, warnings = checked(tmp_path, aws_account_id="999999999999", promotion_signer=SIGNER)
+    assert list(account.counts) == ["sts GetCallerIdentity"]
+    assert {"the", "eks_endpoint_public_cidrs", "slipway_backups"} == variables(findings)
+    assert {"eks_access", "ingress_aws", "promotion_signer"} <= variables(warnings)
+
+
+def test_an_example_may_pull_only_the_images_of_an_example(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    given = {"aws_account_id": EXAMPLE, "registry_pull_accounts": ["111122223333"], "ansible_run_tags": ["registry"]}
+    for credentials in (EXAMPLE, OWN):
+        with simulated.running(account_id=credentials) as account:
+            account.into(monkeypatch)
+            findings, _ = checked(tmp_path, **given)
+        assert ("registry_pull_accounts" in variables(findings)) == (credentials == OWN)
+
+
+def test_the_zone_must_be_public_and_the_only_one(account: simulated.Aws, tmp_path: Path) -> None:
+    def findings(**given: Any) -> str:
+        return " ".join(checked(tmp_path, ansible_run_tags=["ingress"], **given)[0])
+
+    [vpc] = account.client("ec2").describe_vpcs()["Vpcs"]
+    inside = {"VPCRegion": account.region, "VPCId": vpc["VpcId"]}
+    create_zone(account, "private", HostedZoneConfig={"PrivateZone": True}, VPC=inside)
+    assert "has no public hosted zone example.com" in findings()
+    create_zone(account, "first")
+    assert findings() == ""
+    create_zone(account, "second")
+    assert "ingress_aws.zone: this account has 2 public zones" in findings()
+    assert f"ingress_aws.zone_id: account {OWN} has no hosted zone Z1" in findings(ingress_aws={"zone_id": "Z1"})
+
+
+def test_keys_that_exist_pass(account: simulated.Aws, tmp_path: Path) -> None:
+    key = account.client("kms").create_key(KeySpec="ECC_NIST_P256", KeyUsage="SIGN_VERIFY")["KeyMetadata"]
+    account.client("kms").create_alias(AliasName=SIGNER["kms_key"], TargetKeyId=key["KeyId"])
+    builder = {"name": "ci", "key_file": str(tmp_path / "ci.key")}
+    backups = {"store": {"bucket": "shop", "region": "eu-west-1"}, "recipients": [str(tmp_path / "ada.pub")]}
+    given = {"promotion_signer": SIGNER, "promotion_builder": builder, "slipway_backups": backups}
+    given["ansible_run_tags"] = ["image", "release", "backup"]
+    assert variables(checked(tmp_path, **given)[0]) == {"promotion_builder", "slipway_backups"}
+    (tmp_path / "ci.key").write_text("key")
+    (tmp_path / "ada.pub").write_text("ssh-ed25519 AAAA")
+    assert checked(tmp_path, **given)[0] == []
+
+
+def test_an_environment_that_exists_costs_one_lookup(account: simulated.Aws, tmp_path: Path) -> None:
+    (tmp_path / "kubeconfig").write_text(json.dumps({"clusters": [{"cluster": {"server": "https://a.example"}}]}))
+    findings, _ = checked(tmp_path)
+    assert account.counts == {"sts GetCallerIdentity": 1, "eks DescribeCluster": 1, "route53 ListHostedZonesByName": 1}
+    assert not {"eks_access", "eks_endpoint_public_cidrs"} & variables(findings)
+
+
+@pytest.mark.parametrize("value", [1, "text", [1], [{"principal_arn": 1}], {"store": 1, "zone": [], "key_file": 1}])
+def test_a_wrong_type_does_not_end_the_check(account: simulated.Aws, tmp_path: Path, value: Any) -> None:
+    findings, _ = checked(tmp_path, **dict.fromkeys([*USED_BY, "promotion_builder", "promotion_policy"], value))
+    assert findings
+
+
+@pytest.mark.parametrize("file", ["prod/group_vars/all.yml", "nonprod.yml"])
+def test_each_marked_line_has_a_check(file: str) -> None:
+    marked = re.findall(r"^[# ]*(\w+): .*# fill in", (CHECKOUT / "inventories" / file).read_text(), re.MULTILINE)
+    assert set(marked) <= {"account", "profile", "recipients", "observability_receivers", *USED_BY, *NEVER_NEEDED}
