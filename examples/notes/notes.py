@@ -49,7 +49,7 @@ class Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         try:
             [(schema,)] = query("SELECT count(*) FROM migrations")
-            if self.path == "/readyz":
+            if self.path in ("/readyz", "/health"):
                 self.answer(200, b"ready\n")
                 return
             notes = query("SELECT text, words, counted_by FROM notes ORDER BY id DESC LIMIT 50")

@@ -30,4 +30,4 @@ containers:
 resources:
   db: {type: postgres}
   dns: {type: dns}
-  web: {type: route, params: {host: "${resources.dns.host}", port: http}}
+  web: {type: route, params: {host: "${resources.dns.host}", port: http, verify: /health}}

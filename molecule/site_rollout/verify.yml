@@ -8,12 +8,13 @@
     __herald: "{{ molecule_services[1] | combine({'rollout': __canary, 'variables': __variables}) }}"
     __deploy: [playbooks/deploy.yml, -i, molecule/inventory, -e, "{{ {'molecule_services': [molecule_services[0], __herald]} | to_json }}"]
   tasks:
+    # Without release_undo=false, the release's own request would stop this version before it gets users.
     - name: Check that a version that is ready, but fails its users, is rolled back
       ansible.builtin.include_tasks: ../shared/type.yml
       vars:
         __variables: {HELLO_URL: "http://127.0.0.1:9"}
         attempt:
-          argv: "{{ __deploy }}"
+          argv: "{{ __deploy + ['-e', 'release_undo=false'] }}"
           status: 2
           says: ["because of herald: .* to the new version failed", "All users get release [0-9]+ again"]
 
