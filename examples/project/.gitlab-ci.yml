@@ -1,8 +1,13 @@
 ---
 # A merge to the default branch goes to dev, the tag v1.4.0-rc.1 to stage, and the tag v1.4.0 to prod. "New pipeline" offers rollbacks.
 # All steps are in scripts/deliver.
-# Create two schedules for the default branch, and choose runners: https://example.org/slipway/platform/docs/deliver/pipelines.md
+# The project needs settings, schedules and runners: https://example.org/slipway/platform/docs/deliver/pipelines.md
 stages: [order, build, deliver]
+
+# By default, a merge cancels each pipeline of its branch that has not begun: its commit would get no images, and its
+# tag no promotion.
+workflow:
+  auto_cancel: {on_new_commit: none}
 
 variables:
   SLIPWAY_ROLES: slipway-deliver # each environment has its role, such as slipway-deliver-dev
@@ -60,13 +65,13 @@ dev:
   artifacts: {when: always, paths: [scan.sarif]}
 
 # No role trusts the pipeline of a tag, since its author chooses the commit. It only starts that of the default branch.
+# Never give this job to the runners that take the jobs with a token.
 tag:
   stage: deliver
+  image: buildpack-deps:bookworm-curl # Debian 12 with curl
   rules:
     - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_TAG =~ /^v[0-9]+\.[0-9]+\.[0-9]+(-rc\.[0-9]+)?$/
-  inherit: {variables: false}
-  variables: {VERSION: $CI_COMMIT_TAG}
-  trigger: {project: $CI_PROJECT_PATH, branch: $CI_DEFAULT_BRANCH}
+  script: scripts/forward-tag
 
 stage:
   extends: .promote
@@ -82,7 +87,7 @@ prod:
   variables: {ENVIRONMENT: prod}
   rules:
     - if: $CI_PIPELINE_SOURCE == "pipeline" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $VERSION =~ /^v[0-9.]+$/
-      when: manual # the approval: protect the environment prod to say who may start this job
+      when: manual # the approval, by anyone who may merge; from Premium on, protect the environment to name people
   script: scripts/deliver prod tag "$VERSION"
   artifacts: # if approvals have to be signed, too: sign this plan, and the schedule goes on
     when: on_failure

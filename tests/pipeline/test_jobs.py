@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from support.gitlab import GitLab, Refused
 from support.pipeline import Pipeline, actionlint, gitlab_ci_local
 
 
@@ -19,11 +20,16 @@ def pipeline(tmp_path: Path) -> Pipeline:
 
 def push(pipeline: Pipeline, *options: str, tag: str = "", source: str = "push", ends: tuple[int, ...] = ()) -> subprocess.CompletedProcess[str]:
     """Run the jobs that GitLab starts for the main branch, or those that the job ``tag`` starts there."""
-    given = ("--variable", f"VERSION={tag}") if tag else ()
+    given = ["--variable", f"CI_PIPELINE_SOURCE={source}"]
     if tag:
         pipeline.git("tag", "--force", tag)
-        source = "pipeline" if source == "push" else source
-    return pipeline.run(gitlab_ci_local(), "--variable", f"CI_PIPELINE_SOURCE={source}", "--concurrency=1", *given, *options, ends=ends)
+        given = GitLab(pipeline.repository).push_tag(tag).options()
+    return pipeline.run(gitlab_ci_local(), "--concurrency=1", *given, *options, ends=ends)
+
+
+def listed_jobs(done: subprocess.CompletedProcess[str]) -> list[str]:
+    """Read the names from the output of --list-csv."""
+    return [line.split(";")[0] for line in done.stdout.splitlines() if ";" in line][1:]
 
 
 def environments(pipeline: Pipeline) -> list[str]:
@@ -57,8 +63,38 @@ def test_a_version_goes_to_prod_once_somebody_starts_the_job(pipeline: Pipeline)
 
 def test_other_tags_deploy_nothing(pipeline: Pipeline) -> None:
     for tag in ("v1.4", "v1.4.0-beta.1", "wip"):
-        push(pipeline, "--manual", "prod", tag=tag)
+        with pytest.raises(Refused, match="empty"):
+            push(pipeline, tag=tag)
+        push(pipeline, "--manual", "prod", "--variable", f"VERSION={tag}", source="pipeline")
         assert environments(pipeline) == []
+
+
+def test_the_job_of_a_tag_starts_the_pipeline_of_the_main_branch(pipeline: Pipeline) -> None:
+    pipeline.git("tag", "v1.4.0-rc.1")
+    gitlab = GitLab(pipeline.repository)
+    of_tag = gitlab.create("v1.4.0-rc.1")
+    with gitlab.running(of_tag, "tag") as of_job:
+        api = [f"--variable={name}={value}" for name, value in of_job.items()]
+        assert pipeline.run(gitlab_ci_local(), *of_tag.options(), *api).returncode == 0
+    [_, started] = gitlab.pipelines
+    assert (started.ref, list(started.jobs), environments(pipeline)) == ("main", ["stage"], [])
+
+
+@pytest.mark.parametrize(
+    ("source", "variables"),
+    [
+        ("push", {}),
+        ("web", {}),
+        ("schedule", {}),
+        ("schedule", {"TASK": "drill"}),
+        ("pipeline", {"VERSION": "v1.4.0-rc.1"}),
+        ("pipeline", {"VERSION": "v1.4.0"}),
+    ],
+)
+def test_the_stand_in_selects_the_same_jobs(pipeline: Pipeline, source: str, variables: dict[str, str]) -> None:
+    created = GitLab(pipeline.repository).create(source=source, variables=variables)
+    listed = listed_jobs(pipeline.run(gitlab_ci_local(), *created.options(), "--list-csv"))
+    assert {name.partition(":")[0] for name in listed} == set(created.jobs)
 
 
 def test_a_schedule_looks_after_every_environment_and_builds_nothing(pipeline: Pipeline) -> None:
@@ -67,11 +103,10 @@ def test_a_schedule_looks_after_every_environment_and_builds_nothing(pipeline: P
 
 
 @pytest.mark.parametrize("source", ["push", "schedule", "pipeline", "web"])
-def test_the_pipeline_of_a_tag_runs_no_script(pipeline: Pipeline, source: str) -> None:
+def test_the_pipeline_of_a_tag_has_no_other_job(pipeline: Pipeline, source: str) -> None:
     of_tag = ("--variable", "CI_COMMIT_TAG=v1.4.0-rc.1", "--unset-variable", "CI_COMMIT_BRANCH")
-    listed = push(pipeline, *of_tag, "--variable", "VERSION=v1.4.0-rc.1", "--list-csv", source=source).stdout
-    rows = [line.split(";")[0] for line in listed.splitlines() if ";" in line]
-    assert rows[1:] == ([] if source == "schedule" else ["tag"])
+    listed = push(pipeline, *of_tag, "--variable", "VERSION=v1.4.0-rc.1", "--list-csv", source=source)
+    assert listed_jobs(listed) == ([] if source == "schedule" else ["tag"])
 
 
 def test_the_daily_schedule_drills_and_scans(pipeline: Pipeline) -> None:

@@ -26,6 +26,7 @@ import pytest
 import yaml
 from kubernetes import client, config
 from support import advisories
+from support.gitlab import GitLab
 from support.installed import built_file, free_ports
 from support.pipeline import SHELL_EXECUTOR, gitlab_ci_local
 
@@ -82,8 +83,15 @@ class Project:
             self.job(name)
 
     def job(self, name: str, tag: str = "") -> str:
-        """Run a job on the main branch, and keep its artifacts. test_jobs.py shows when GitLab starts which job."""
-        given = ("--variable", f"VERSION={tag}") if tag else ()
+        """Run a job on the main branch, and keep its artifacts. test_jobs.py shows when GitLab starts which job.
+
+        With a tag, it is the job of the pipeline that the tag's own pipeline starts.
+        """
+        given = []
+        if tag:
+            started = GitLab(self.repository).push_tag(tag)
+            assert list(started.jobs) == [name]
+            given = started.options()
         taken, left = {"order": ("", "order"), "build": ("order", "built"), "dev": ("built", "")}.get(name, ("", ""))
         data = os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share"
         runner = ("--variable", f"XDG_DATA_HOME={data}", "--variable", "SLIPWAY_PAUSE=20", "--no-json-schema-validation")
