@@ -45,7 +45,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false} # the whole history: an image is named after the last commit that changed its service
       - run: scripts/deliver dev order
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with: {name: order, path: slipway-images/order, overwrite: true, retention-days: 1}
+        with: {name: slipway-order, path: slipway-images/order, overwrite: true, retention-days: 1}
 
   # Build steps and tests run here, so this job must get no token.
   build:
@@ -55,10 +55,10 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with: {name: order, path: slipway-images/order}
+        with: {name: slipway-order, path: slipway-images/order}
       - run: scripts/deliver dev build
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with: {name: built, path: slipway-images/built, overwrite: true, retention-days: 1}
+        with: {name: slipway-built, path: slipway-images/built, overwrite: true, retention-days: 1}
 
   dev:
     needs: build
@@ -69,11 +69,11 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
-        with: {name: built, path: slipway-images/built}
+        with: {name: slipway-built, path: slipway-images/built}
       - run: scripts/deliver dev release
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()
-        with: {name: scan, path: scan.sarif, if-no-files-found: ignore, overwrite: true}
+        with: {name: scan, path: scan.sarif, if-no-files-found: ignore, overwrite: true, retention-days: 14}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()
         with:
@@ -82,6 +82,21 @@ jobs:
           if-no-files-found: ignore
           overwrite: true
           retention-days: 1
+
+  # The right to delete artifacts also starts workflows, such as a rollback of prod. So no other job has it.
+  delete-artifacts:
+    needs: dev
+    if: always() && github.event_name == 'push'
+    runs-on: ${{ vars.SLIPWAY_RUNNER || 'ubuntu-24.04' }}
+    permissions: {contents: read, actions: write}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false}
+      - shell: bash
+        run: scripts/delete-artifacts "$RESULT_OF_DEV"
+        env:
+          GITHUB_TOKEN: ${{ github.token }}
+          RESULT_OF_DEV: ${{ needs.dev.result }}
 
   stage:
     if: >-
@@ -111,7 +126,9 @@ jobs:
       && !contains(github.event.workflow_run.head_branch, '-rc.')
     runs-on: ${{ vars.SLIPWAY_RUNNER || 'ubuntu-24.04' }}
     permissions: {contents: read, id-token: write}
-    environment: prod # the approval: name the reviewers of this environment in the repository's settings
+    # The approval: name the reviewers of this environment in the repository's settings. A private repository needs
+    # the plan Enterprise for that. Without reviewers, this job starts at once, and only the gates hold it.
+    environment: prod
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
@@ -207,7 +224,12 @@ jobs:
           ENVIRONMENT: ${{ matrix.environment }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()
-        with: {name: "scan-${{ matrix.environment }}", path: scan.sarif, if-no-files-found: ignore, overwrite: true}
+        with:
+          name: scan-${{ matrix.environment }}
+          path: scan.sarif
+          if-no-files-found: ignore
+          overwrite: true
+          retention-days: 14
 
   rollback:
     if: github.event_name == 'workflow_dispatch'
