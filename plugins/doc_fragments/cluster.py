@@ -2,11 +2,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-
-class ModuleDocFragment:
-    """The ways to name a cluster, as in kubernetes.core; the code is in module_utils/_clients/k8s/named.py."""
-
-    DOCUMENTATION = r"""
+_OF_KUBECONFIG = r"""
+requirements:
+  - kubernetes >= 35.0.0
 options:
   kubeconfig:
     description:
@@ -16,6 +14,8 @@ options:
         Then C(KUBECONFIG) counts, then C(~/.kube/config), and then the account of the pod in which Ansible runs.
     type: path
   context: {description: Context of the kubeconfig. The default is its current one., type: str}
+"""
+_OF_SERVER = r"""
   host: {description: "URL of the API server, in place of the kubeconfig's.", type: str}
   api_key: {description: Token for the API server., type: str}
   ca_cert: {description: File with the CA of the API server., type: path, aliases: [ssl_ca_cert]}
@@ -23,6 +23,14 @@ options:
   client_key: {description: File with the key of O(client_cert)., type: path, aliases: [key_file]}
   validate_certs: {description: Whether to verify the API server's certificate., type: bool, aliases: [verify_ssl]}
   proxy: {description: URL of a proxy for the API server., type: str}
-requirements:
-  - kubernetes >= 35.0.0
 """
+
+
+class ModuleDocFragment:
+    """The ways to name a cluster, as in kubernetes.core; the code is in module_utils/_clients/k8s/named.py.
+
+    ``KUBECONFIG`` is for a module in which ``host`` or ``client_cert`` has a meaning of its own.
+    """
+
+    KUBECONFIG = _OF_KUBECONFIG
+    DOCUMENTATION = _OF_KUBECONFIG + _OF_SERVER

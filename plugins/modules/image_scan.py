@@ -22,7 +22,7 @@ options:
     description:
       - Scan the images of this cluster's pods, Deployments, StatefulSets, DaemonSets and CronJobs. It takes the forms
         that M(slipway.platform.k8s_apply) takes.
-      - No cluster is scanned unless the task sets this, O(context) or O(host).
+      - No cluster is scanned unless the task sets this or O(context).
     type: path
   namespaces:
     description: Namespaces to read. Without any, all are read.
@@ -71,7 +71,7 @@ options:
 requirements:
   - cryptography >= 46
 extends_documentation_fragment:
-  - slipway.platform.cluster
+  - slipway.platform.cluster.kubeconfig
   - slipway.platform.signer.optional
   - slipway.platform.registry_access
   - slipway.platform.controller

@@ -23,7 +23,7 @@ options:
     type: float
     default: 150.0
 extends_documentation_fragment:
-  - slipway.platform.cluster
+  - slipway.platform.cluster.kubeconfig
   - slipway.platform.postgres_server
   - slipway.platform.controller
   - slipway.platform.step

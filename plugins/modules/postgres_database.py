@@ -90,7 +90,7 @@ options:
 requirements:
   - boto3 >= 1.40, for RDS
 extends_documentation_fragment:
-  - slipway.platform.cluster
+  - slipway.platform.cluster.kubeconfig
   - slipway.platform.postgres_server
   - slipway.platform.postgres_server.login
   - slipway.platform.aws.keys

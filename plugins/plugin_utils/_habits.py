@@ -58,7 +58,7 @@ def applied(
 def kubeconfig_content(spec: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Any]:
     """Return the option ``kubeconfig`` if it is a dictionary, which the validation of a path turns into a text."""
     given = arguments.get("kubeconfig")
-    return {"kubeconfig": given} if "api_key" in spec and isinstance(given, Mapping) else {}
+    return {"kubeconfig": given} if _cluster_options(spec) and isinstance(given, Mapping) else {}
 
 
 def search_folders(search_path: Sequence[str]) -> list[str]:
@@ -126,16 +126,23 @@ def _is_encrypted(path: Path) -> bool:
         return False
 
 
+def _cluster_options(spec: Mapping[str, Any]) -> Sequence[str]:
+    """Return the options of the fragment ``cluster`` that a module has beside ``kubeconfig``."""
+    if "api_key" in spec:
+        return named.OPTIONS
+    return ("context",) if {"kubeconfig", "context"} <= spec.keys() else ()
+
+
 def _with_clusters(spec: Mapping[str, Any], params: dict[str, Any], files: _Files) -> dict[str, Any]:
     """Replace each way to name a cluster by the path of a kubeconfig."""
-    if "api_key" not in spec:
+    if not (options := _cluster_options(spec)):
         lists = [name for name in _CLUSTER_LISTS if "api_key" in spec.get(name, {}).get("options", ())]
         return params | {name: [_listed_cluster(entry, files) for entry in params[name] or ()] for name in lists}
-    is_named = any(params[name] for name in ("kubeconfig", "context", "host"))
-    if spec["kubeconfig"].get("only_if_named") and not is_named:
-        return _without(params, named.OPTIONS)
-    chosen = _chosen_kubeconfig(params, files)
-    return _without(params, named.OPTIONS) | {"kubeconfig": _path_of(chosen, files)}
+    cluster = {name: params[name] for name in ("kubeconfig", *options)}
+    if spec["kubeconfig"].get("only_if_named") and not any(cluster.values()):
+        return _without(params, options)
+    chosen = _chosen_kubeconfig(cluster, files)
+    return _without(params, options) | {"kubeconfig": _path_of(chosen, files)}
 
 
 def _listed_cluster(entry: Mapping[str, Any], files: _Files) -> dict[str, Any]:

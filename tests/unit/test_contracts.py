@@ -302,16 +302,36 @@ def members(group: str) -> list[str]:
     return [name for name in load_yaml(CHECKOUT / "meta/runtime.yml")["action_groups"][group] if isinstance(name, str)]
 
 
+def names_cluster(options) -> bool:
+    return {"kubeconfig", "context"} <= options.keys()
+
+
+@for_all(module_names())
+def test_no_option_of_a_connection_has_a_second_meaning(name: str) -> None:
+    """The action takes these options away before the core gets the rest."""
+    fragments = [full.removeprefix("slipway.platform.") for full in documentation(name)["extends_documentation_fragment"]]
+    own = documented.own_options(plugin("modules", name).DOCUMENTATION + "\noptions: {}" * lacks_options(name))
+    for connection in {"cluster", "cluster.kubeconfig", "aws.keys"}.intersection(fragments):
+        shared = documented.fragment(connection)
+        taken = {*shared, *(alias for option in shared.values() for alias in option.get("aliases", ()))} - {"kubeconfig"}
+        others = [documented._fragment(other).get("options", {}) for other in fragments if other != connection]
+        assert not taken & {*own, *(option for options in others for option in options)}, f"{name} and {connection}"
+
+
+def lacks_options(name: str) -> bool:
+    return "\noptions:" not in plugin("modules", name).DOCUMENTATION
+
+
 def test_every_module_that_needs_a_cluster_takes_the_kubeconfig_of_its_group() -> None:
     taken = {name: documentation(name).get("options", {}) for name in module_names()}
-    needing = [name for name, own in taken.items() if "api_key" in own or own.get("kubeconfig", {}).get("required")]
+    needing = [name for name, own in taken.items() if names_cluster(own) or own.get("kubeconfig", {}).get("required")]
     # With the group's kubeconfig, image_scan would begin to scan a cluster.
     assert members("k8s") == [name for name in needing if name != "image_scan"]
 
 
 def test_every_public_module_that_reaches_a_cluster_takes_each_way_to_name_it() -> None:
     public = {name: documentation(name).get("options", {}) for name in module_names() if not is_step(name)}
-    with_a_path = [name for name, own in public.items() if "kubeconfig" in own and "api_key" not in own]
+    with_a_path = [name for name, own in public.items() if "kubeconfig" in own and not names_cluster(own)]
     # The kubeconfig of these is a file that they write, or a part of an environment that a playbook describes.
     assert with_a_path == ["eks_access_entry", "kind_certificates", "kind_cluster", "promotion_record"]
 
