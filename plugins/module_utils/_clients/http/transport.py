@@ -233,6 +233,10 @@ class Answering:
             self._connection.close()
 
 
+class NotListening(Unreachable):
+    """The connection was refused."""
+
+
 class _StaleError(Exception):
     """The server had closed a kept connection."""
 
@@ -256,7 +260,8 @@ def _as_unreachable(request: Request) -> Iterator[None]:
         hint = _tls_hint(request, error)
         # With TLS 1.3 the server refuses a client after the handshake, and often just closes the connection.
         dropped = request.url.startswith("https:") and isinstance(error, ssl.SSLError | ConnectionResetError) and not hint
-        raise Unreachable(f"{_describe(request)}: {_reason(error)}{hint}", host=host, **({"tls": "client"} if dropped else {})) from error
+        kind = NotListening if isinstance(error, ConnectionRefusedError) else Unreachable
+        raise kind(f"{_describe(request)}: {_reason(error)}{hint}", host=host, **({"tls": "client"} if dropped else {})) from error
 
 
 def _describe(request: Request) -> str:
@@ -271,14 +276,11 @@ def _tls_hint(request: Request, error: BaseException) -> str:
     return "; it does not use TLS (plain_http allows this for servers on this machine)" if getattr(error, "reason", "") == "WRONG_VERSION_NUMBER" else ""
 
 
-REFUSED = "connection refused; is it running?"
-
-
 def _reason(error: BaseException) -> str:
     if isinstance(error, socket.gaierror):
         return f"there is no such host ({error.strerror})"
     if isinstance(error, ConnectionRefusedError):
-        return REFUSED
+        return "connection refused; is it running?"
     if type(error) is OSError and str(error).startswith("Tunnel connection failed"):
         return f"the proxy in https_proxy refused the connection ({str(error).partition(': ')[2]}); if the host needs no proxy, add it to no_proxy"
     if isinstance(error, http.client.IncompleteRead):

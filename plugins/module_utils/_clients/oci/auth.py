@@ -32,6 +32,12 @@ _PART = re.compile(
 _TOKEN = re.compile(r"[!-~]{1,65536}")  # printable ASCII, within the header size that HTTP servers accept
 
 
+class TokenServerFailed(Unreachable):
+    """``server_reason``: the server's own words."""
+
+    server_reason = ""
+
+
 @dataclass(frozen=True)
 class Challenge:
     scheme: str
@@ -183,7 +189,10 @@ class Authorizer:
             return Denied(f"{server} refuses {who} (status {response.status}); {what}{said and '; it says'}{said}", host=host, status=response.status)
         if response.status == 200:
             return Unreachable(f"{server} returned no valid token{said}", host=host)
-        return Unreachable(f"{server} answered with status {response.status}{said}", host=host, status=response.status)
+        message = f"{server} answered with status {response.status}{said}"
+        failure = TokenServerFailed(message, host=host, status=response.status)
+        failure.server_reason = reason
+        return failure
 
     def _token_server(self, realm: str) -> urls.Origin:
         """Return the token server that the registry names. Raise ``Denied`` if it must not receive credentials."""

@@ -18,7 +18,7 @@ from typing import TypeVar
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, SlipwayError, Unreachable
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import reasons, urls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.messages import Request, Response, Sink, Stream, Transport
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import auth, refusals
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Keychain
@@ -144,7 +144,7 @@ class Client:
             except Unreachable as error:
                 broken += 1
                 if broken >= tries or self._left() <= 0:
-                    raise self._advised(Unreachable(f"could not {what}: {error.message}", **error.facts)) from error
+                    raise self._given_up(error, what) from error
                 self._pause(_backoff(broken))
                 continue
             if response.status < 300 or response.status in allow:
@@ -177,13 +177,18 @@ class Client:
         server = urls.origin(response.url)
         other = "" if server == self._origin else server.netloc
         pause = _postponement(response, asked + 1) or 0.0
-        return self._advised(refusals.error(self.host, response, what, pause, method=request.method, secrets=self._authorizer.secrets, other=other))
+        secrets = self._authorizer.secrets
+        error = refusals.error(self.host, response, what, pause, method=request.method, secrets=secrets, other=other)
+        return self._advised(error, reasons.given(response, secrets))
 
-    def _advised(self, error: SlipwayError) -> SlipwayError:
-        """Add the certificates to an error that they may have caused."""
+    def _given_up(self, error: Unreachable, what: str) -> SlipwayError:
+        server_reason = error.server_reason if isinstance(error, auth.TokenServerFailed) else ""
+        return self._advised(type(error)(f"could not {what}: {error.message}", **error.facts), server_reason)
+
+    def _advised(self, error: SlipwayError, server_reason: str) -> SlipwayError:
+        """Add the certificates to an error that they may have caused. ``server_reason``: the server's own words."""
         side, status = error.facts.get("tls"), error.facts.get("status", 0)
-        reason = error.message.partition(f"status {status}")[2]
-        wanted = side == "client" or (status in (400, 401, 403, 495, 496) and _ABOUT_CERTIFICATES.search(reason))
+        wanted = side == "client" or (status in (400, 401, 403, 495, 496) and _ABOUT_CERTIFICATES.search(server_reason))
         skipped = self.certificates.skipped if side or wanted or status in (401, 403) else ()
         advice = (self.certificates.advice(self.host) if wanted else "") + "".join(f"; {one}" for one in skipped)
         return type(error)(error.message + advice, **error.facts)

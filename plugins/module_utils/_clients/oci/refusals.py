@@ -40,6 +40,10 @@ _CREDENTIALS = "check the credentials for this registry (auth_file, credentials)
 _TOO_LARGE = "the request is too large for the registry or a proxy before it: raise its limit (in nginx: client_max_body_size)"
 
 
+class Throttled(Unreachable):
+    """The status is 503, with a time to come back. Some registries say so instead of 429."""
+
+
 def error(host: str, response: Response, what: str, pause: float = 0.0, *, method: str = "GET", secrets: Collection[str] = (), other: str = "") -> SlipwayError:
     """Create the error for a response without success. ``secrets`` are kept out of it. ``other``: the server that answered, if not the registry.
 
@@ -59,7 +63,7 @@ def error(host: str, response: Response, what: str, pause: float = 0.0, *, metho
     if status in (403, 412, 451) and _POLICY.search(own):
         return SlipwayError(f"{message}; a policy of the registry refuses this image until it fulfils the conditions", **facts, reason=POLICY_REFUSED)
     if status == 429 or status >= 500:
-        return Unreachable(f"{message}{_limit(response)}{_wait(response, pause)}", **facts)
+        return _unavailable(message, response, pause, facts)
     if "NAME_UNKNOWN" in codes or (_NO_REPOSITORY.search(said) and not set(codes) & set(_MISSING)) or (status, method) == (404, "POST"):
         return _no_repository(message, method, facts)
     if status in (401, 403):
@@ -91,14 +95,18 @@ def _no_repository(message: str, method: str, facts: dict[str, Any]) -> SlipwayE
     return kind(f"{message}; {_CREATE if writes else 'check the name, and whether it was pushed'}", **facts, no_repository=True)
 
 
+def _unavailable(message: str, response: Response, pause: float, facts: dict[str, Any]) -> Unreachable:
+    status = response.status
+    names_pause = bool(response.header("retry-after") or (status == 429 and response.header("ratelimit-reset")))
+    wait = f"; it asks to wait {pause:.0f} s" if names_pause else ""
+    kind = Throttled if status == 503 and names_pause else Unreachable
+    return kind(f"{message}{_limit(response)}{wait}", **facts)
+
+
 def _limit(response: Response) -> str:
     """Describe the registry's rate limit. Docker Hub writes ``100;w=21600`` for 100 requests in 6 hours."""
     limit, left = (response.header(f"ratelimit-{name}")[:40] for name in ("limit", "remaining"))
     return f"; remaining requests: {left} (limit: {limit or 'unknown'})" if left else ""
-
-
-def _wait(response: Response, pause: float) -> str:
-    return f"; it asks to wait {pause:.0f} s" if response.header("retry-after") or (response.status == 429 and response.header("ratelimit-reset")) else ""
 
 
 def reason_of(problem: SlipwayError) -> str:
@@ -109,7 +117,7 @@ def reason_of(problem: SlipwayError) -> str:
     if isinstance(problem, Denied):
         return FORBIDDEN if status == 403 else UNAUTHORIZED
     if isinstance(problem, Unreachable):
-        return RATE_LIMITED if status == 429 or (status == 503 and "asks to wait" in problem.message) else UNREACHABLE
+        return RATE_LIMITED if status == 429 or isinstance(problem, Throttled) else UNREACHABLE
     kinds = {NotFound: NOT_FOUND, Conflict: TAG_CONFLICT, InvalidInput: INVALID}
     return next((code for kind, code in kinds.items() if isinstance(problem, kind)), REFUSED)
 

@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import REFUSED
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import NotListening
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, names, referrers, tagging, tls
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
@@ -264,7 +264,7 @@ def _existing(request: Request, wanted: ImageSpec) -> tuple[Image, bool]:
         if not request.check_mode:
             raise
         # Nothing listens before the first run has started the registry.
-        said = "counts as new, because the registry is not running yet" if error.message.endswith(REFUSED) else error.message
+        said = "counts as new, because the registry is not running yet" if isinstance(error, NotListening) else error.message
         request.progress(f"image {wanted.service.name}: {said}")
         existing, tag = None, wanted.tags[0]
     if existing is not None:

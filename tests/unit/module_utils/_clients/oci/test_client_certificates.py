@@ -11,14 +11,15 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import Pool, trust
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Registries, defaults
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import buildah
 from cryptography.hazmat.primitives import serialization
 from cryptography.x509.oid import ExtendedKeyUsageOID
 from support import pki, tls
-from support.registry import serve
+from support.registry import FakeRegistry, Fault, serve
 
 
 @dataclass
@@ -99,3 +100,14 @@ def test_unusable_keys_are_refused_before_any_request(site: Site) -> None:
         site.ping(client_cert=folder / "me.cert", client_key=folder / "absent.key")
     with pytest.raises(InvalidInput, match="without client_cert"):
         site.ping(client_key=folder / "me.key")
+
+
+@pytest.mark.parametrize("path", ["/v2/", "/token"])
+@pytest.mark.parametrize(("body", "advises"), [(b"No SSL certificate was sent", True), (b"Bad Request", False)])
+def test_the_words_of_a_server_tell_that_it_wants_a_certificate(path: str, body: bytes, advises: bool) -> None:
+    with serve(FakeRegistry(auth="bearer")) as fake:
+        fake.faults.append(Fault("GET", path, 400, {"Content-Type": "text/plain"}, times=99, body=body))
+        registry = Registry(fake.host, Pool(lambda: trust(None)), scheme="http", sleep=lambda _: None)
+        with registry, pytest.raises(SlipwayError) as caught:
+            registry.ping()
+    assert ("wants a client certificate" in caught.value.message) == advises

@@ -391,10 +391,11 @@ def test_the_whole_host_rests_when_it_asks_for_it(fake: FakeRegistry, date: bool
     assert fake.count("POST") == 19
 
 
-def test_a_pause_beyond_the_deadline_is_said_and_not_waited_for(fake: FakeRegistry) -> None:
+@pytest.mark.parametrize("status", [429, 503])
+def test_a_pause_beyond_the_deadline_is_said_and_not_waited_for(fake: FakeRegistry, status: int) -> None:
     images.image(fake)
     clock = Clock()
-    fake.faults.append(Fault("GET", "/manifests/", 429, {"Retry-After": "3600"}, times=99))
+    fake.faults.append(Fault("GET", "/manifests/", status, {"Retry-After": "3600"}, times=99))
     promoted = one(job(fake, fake), clock=clock, access={"deadline": 60.0})
     assert (promoted.reason, clock.now) == ("rate_limited", 0.0)
     assert "3600 s" in promoted.msg
