@@ -266,9 +266,10 @@ class _Reader:
 
     def _text(self, node: yaml.ScalarNode, path: KeyPath, key: bool = False) -> str:
         if doubt := syntax.doubt(self._written(node), node.style, key):
-            below, message, hint = doubt
             mark = _mark(node.start_mark)
-            self.warnings.append(Problem(self.file, mark.line + below, 1 if below else mark.column, path_text(path), message, hint))
+            line, column = mark.line + doubt.below, 1 if doubt.below else mark.column
+            warning = Problem(self.file, line, column, path_text(path), doubt.message, doubt.hint, doubt.code)
+            self.warnings.append(warning)
         try:
             return str(node.value.encode("utf-16", "surrogatepass").decode("utf-16"))  # joins the escapes of JSON, "\ud83d\ude80"
         except UnicodeDecodeError:

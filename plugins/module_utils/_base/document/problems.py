@@ -4,16 +4,23 @@
 
 from __future__ import annotations
 
-import dataclasses
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from enum import Enum, auto
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 
 KeyPath = tuple[str | int, ...]
 
 _PLAIN_KEY = re.compile(r"[A-Za-z0-9_-]+")
+
+
+class Code(Enum):
+    """The problems that some reader of files treats in its own way."""
+
+    JOINED_LINE = auto()  # a line begins with a dash, but continues the text above
+    MAYBE_LITERAL = auto()  # text looks like a placeholder, but may be meant as it is
 
 
 @dataclass(frozen=True, order=True)
@@ -26,6 +33,7 @@ class Problem:
     path: str
     message: str
     hint: str = ""
+    code: Code | None = field(default=None, compare=False)
 
     def __str__(self) -> str:
         where = f"{self.file}:{self.line}:{self.column}: "
@@ -51,4 +59,10 @@ def refuse(problems: Sequence[Problem]) -> InvalidInput:
     files = sorted({problem.file for problem in ordered})
     count = "1 problem" if len(ordered) == 1 else f"{len(ordered)} problems"
     lines = "\n".join(f"  {problem}" for problem in ordered)
-    return InvalidInput(f"{count} in {', '.join(files)}:\n{lines}", problems=[dataclasses.asdict(problem) for problem in ordered])
+    results = [_as_result(problem) for problem in ordered]
+    return InvalidInput(f"{count} in {', '.join(files)}:\n{lines}", problems=results)
+
+
+def _as_result(problem: Problem) -> dict[str, str | int]:
+    """Leave out the code, which is no promise to playbooks."""
+    return {name: value for name, value in vars(problem).items() if name != "code"}

@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass
 
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import invisible
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Code
 
 NO_COMMENTS = "remove the comment: JSON has none"
 BACKSLASH = "write a text with backslashes in single quotes"
@@ -70,15 +72,27 @@ def _characters(text: str, first: int, last: int) -> str:
     return _TYPOGRAPHIC if last < len(lines) and set(_CURLY) & set(lines[last]) else ""
 
 
-def doubt(written: str, style: str | None, key: bool) -> tuple[int, str, str] | None:
-    """Return a warning about a key or text as it is written: lines below its start, message and advice. ``style``: its quote, ``|``, ``>`` or None."""
+@dataclass(frozen=True)
+class Doubt:
+    """``below``: the number of lines below the start of the text."""
+
+    below: int
+    message: str
+    hint: str
+    code: Code | None = None
+
+
+def doubt(written: str, style: str | None, key: bool) -> Doubt | None:
+    """Return a warning about a key or text as it is written. ``style``: its quote, ``|``, ``>`` or None."""
     block = style in ("|", ">")
     for below, line in enumerate((written[1:-1] if style and not block else written).split("\n")):
         # A block is the content of a file, or prose. Only its indentation is ours to judge.
         if found := invisible.stray(line.lstrip(" ")[:1] if block else line, prose=not key):
-            return below, "contains an invisible character", f"{found}, or write it as an escape in double quotes"
+            hint = f"{found}, or write it as an escape in double quotes"
+            return Doubt(below, "contains an invisible character", hint)
         if style is None and below and line.lstrip().startswith("- "):
-            return below, "YAML joins this line to the text above", "indent it like the other items of its list"
+            hint = "indent it like the other items of its list"
+            return Doubt(below, "YAML joins this line to the text above", hint, Code.JOINED_LINE)
     if style is None and written and written[0] in _CURLY and written[-1] in _CURLY:
-        return 0, "the typographic quotes are a part of the text", _TYPOGRAPHIC
+        return Doubt(0, "the typographic quotes are a part of the text", _TYPOGRAPHIC)
     return None

@@ -27,6 +27,10 @@ class PlaceholderError(ValueError):
         self.message, self.hint, self.offset = message, hint, offset
 
 
+class UnclosedError(PlaceholderError):
+    """``${`` has no ``}``."""
+
+
 @dataclass(frozen=True)
 class Reference:
     """``${a.b.c}`` as ``("a", "b", "c")``, and its position in the value."""
@@ -114,7 +118,7 @@ def _escaped(value: str, here: int, text: list[str]) -> int:
 def _reference(value: str, here: int) -> tuple[Reference, int]:
     end = value.find("}", here)
     if end < 0:
-        raise PlaceholderError("`${` is never closed", "close it with `}`, or write `$${` for the characters themselves", here)
+        raise UnclosedError("`${` is never closed", "close it with `}`, or write `$${` for the characters themselves", here)
     inside = value[here + 2 : end]
     path = _split(inside)
     if not all(step and step == step.strip() for step in path):

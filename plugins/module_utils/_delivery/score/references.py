@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Code, KeyPath, Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean, nearest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import reading
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import (
@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.p
     PlaceholderError,
     Reference,
     Template,
+    UnclosedError,
     is_named,
     parse,
 )
@@ -90,7 +91,7 @@ def source_text(document: Document, path: KeyPath, text: str | bytes, known: Nam
         return
     for problem in (*_check_text(document, path, text, known), *mixed_secret(document, path, text, known)):
         mark = document.place(path).value
-        hint = problem.hint + (", or set `noExpand: true`" if "`$${" in problem.hint else "")
+        hint = problem.hint + (", or set `noExpand: true`" if problem.code is Code.MAYBE_LITERAL else "")
         yield replace(problem, line=mark.line, column=mark.column, hint=hint)
 
 
@@ -147,7 +148,8 @@ def _check_text(document: Document, path: KeyPath, text: str, known: Names) -> I
     try:
         template = parse(text)
     except PlaceholderError as error:
-        yield _place(document, path, text, error.offset, error.message, error.hint)
+        problem = _place(document, path, text, error.offset, error.message, error.hint)
+        yield replace(problem, code=Code.MAYBE_LITERAL) if isinstance(error, UnclosedError) else problem
         return
     yield from _check_template(document, path, text, template, known)
 
@@ -159,12 +161,21 @@ def _check_template(document: Document, path: KeyPath, text: str, template: Temp
             if fault := _check_pod(reference, in_variable=path[-2] == "variables"):
                 yield _place(document, path, text, reference.offset, *fault)
         elif check_root is None:
-            near = nearest(reference.path[0], _ROOTS)
-            escape = f"write `$${str(reference)[1:]}` for the characters themselves"
-            hint = _OF_OTHERS.get(reference.path[0]) or (f"did you mean `{near}`?" if near else escape)
-            yield _place(document, path, text, reference.offset, f"`{reference}` begins neither with `resources.` nor with `metadata.`", hint)
+            yield _unknown_root(document, path, text, reference)
         elif fault := check_root(reference, known):
             yield _place(document, path, text, reference.offset, *fault)
+
+
+def _unknown_root(document: Document, path: KeyPath, text: str, reference: Reference) -> Problem:
+    root = reference.path[0]
+    message = f"`{reference}` begins neither with `resources.` nor with `metadata.`"
+    problem = _place(document, path, text, reference.offset, message, "")
+    if root in _OF_OTHERS:
+        return replace(problem, hint=_OF_OTHERS[root])
+    if near := nearest(root, _ROOTS):
+        return replace(problem, hint=f"did you mean `{near}`?")
+    escape = f"write `$${str(reference)[1:]}` for the characters themselves"
+    return replace(problem, hint=escape, code=Code.MAYBE_LITERAL)
 
 
 def _check_resource(reference: Reference, known: Names) -> tuple[str, str] | None:

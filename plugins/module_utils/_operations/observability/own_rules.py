@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document import structure
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document, parse_all
-from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, Problem, refuse
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Code, KeyPath, Problem, refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import nearest
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OBSERVABILITY
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import expression, rules, schema
@@ -52,8 +52,7 @@ def read(service: str, text: str, file: str) -> tuple[list[Group], list[Problem]
     """Return the groups of a file, its problems, and its warnings."""
     documents, problems = parse_all(text, file, OBSERVABILITY)
     groups: list[Group] = []
-    # In an expression, a line that begins with a dash subtracts.
-    warnings = [each for document in documents for each in document.warnings if not (each.path.endswith(".expr") and "joins" in each.message)]
+    warnings = [warning for document in documents for warning in document.warnings if not _is_subtraction(warning)]
     for document in (_as_texts(each) for each in documents if each.data is not None):
         for path in _objects(document):
             found, wrong = _groups(service, document, path)
@@ -62,6 +61,11 @@ def read(service: str, text: str, file: str) -> tuple[list[Group], list[Problem]
     if not problems and not any(group.data["rules"] for group in groups):
         warnings.append(Problem(file, 1, 1, "", "has no rules"))
     return groups, problems, [*warnings, *(doubt for group in groups for doubt in _doubts(group))]
+
+
+def _is_subtraction(warning: Problem) -> bool:
+    """In an expression, a line that begins with a dash subtracts."""
+    return warning.code is Code.JOINED_LINE and warning.path.endswith(".expr")
 
 
 def _filled(values: dict[str, Any]) -> dict[str, Any]:

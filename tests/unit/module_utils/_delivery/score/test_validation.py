@@ -513,6 +513,10 @@ def test_a_source_is_read_and_checked(tmp_path: Path) -> None:
     assert problems(text, tmp_path) == []
     (tmp_path / "a.toml").write_text("a ${HOME}\n")
     assert problems(text, tmp_path)[0].endswith("write `$${HOME}` for the characters themselves, or set `noExpand: true`")
+    (tmp_path / "a.toml").write_text("a ${HOME\n")
+    assert problems(text, tmp_path)[0].endswith("for the characters themselves, or set `noExpand: true`")
+    (tmp_path / "a.toml").write_text("a ${metdata.name}\n")
+    assert problems(text, tmp_path)[0].endswith("did you mean `metadata`?")
     (tmp_path / "a.toml").write_bytes(b"\xff\xfe")
     assert problems(text, tmp_path) == []
     (tmp_path / "a.toml").write_bytes(b"\xff\xfe ${metadata.name}")
