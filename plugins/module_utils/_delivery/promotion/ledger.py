@@ -29,7 +29,7 @@ from pathlib import Path
 from typing import IO, Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files, lock, stored, timestamps
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, SlipwayError, Untrusted
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RECORD, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
@@ -106,6 +106,7 @@ class Verified:
     problem: str = ""
     torn: bool = False  # the last line is incomplete, because a run was interrupted while writing
     data: bytes = field(default=b"", repr=False, compare=False)  # the ledger, if all of its lines are valid
+    untrusted: bool = False  # the invalid line is signed by a key that the policy does not name
 
     @property
     def head(self) -> str:
@@ -220,7 +221,7 @@ def check(data: bytes, path: Path, trust: dsse.Trust, environment: str) -> Verif
             record = opened(line, trust, environment)
             past.take(record)
         except SlipwayError as error:
-            return Verified(_dated(records), line.sequence, error.message)
+            return Verified(_dated(records), line.sequence, error.message, untrusted=isinstance(error, Untrusted))
         records.append(record)
     torn = bool(problem) and not data.endswith(b"\n") and data.count(b"\n") == len(lines)
     return Verified(_dated(records), len(lines) + 1 if problem else 0, problem, torn, b"" if problem else data)

@@ -191,7 +191,7 @@ class Shared:
         found = ledger.check(copy.data, self.path, self.trust, self.environment)
         if found.problem:
             remedy = f"To restore it from the other copies, {copy.remedy}"
-            if "is not trusted" in found.problem:
+            if found.untrusted:
                 remedy = f"Add the key to keys and records.by in the policy. If it has no right to sign records, {copy.remedy}"
             raise Conflict(f"{copy.where}, line {found.line}: {found.problem}. {remedy}", line=found.line)
         return found

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.ports import Listener, listener_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.errors import NO_CREDENTIALS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import installed
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import kernel
 
@@ -117,7 +118,7 @@ def check(request: Request, machine: Machine) -> Result:
 
 def _without_aws(request: Request) -> Iterable[str]:
     """Yield the next steps for a person without credentials. Only a checkout has `make`."""
-    if not any("found no credentials for AWS" in each for each in request.elsewhere):
+    if not any(NO_CREDENTIALS in each for each in request.elsewhere):
         return
     started = request.started
     yield "sign in to AWS, and run the same command again"

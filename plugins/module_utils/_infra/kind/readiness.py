@@ -15,6 +15,12 @@ DAEMONSETS = ("kube-proxy",)  # changed in the running cluster: see flaws.py
 _KEY = tuple[str, str]
 
 
+class AboutNode(str):
+    """A line about a node that is not ready."""
+
+    node: str
+
+
 def missing(
     items: Iterable[Mapping[str, Any]], nodes: Sequence[str], deployments: Sequence[str] = DEPLOYMENTS, restarted: Mapping[str, datetime] | None = None
 ) -> list[str]:
@@ -25,11 +31,17 @@ def missing(
     since = restarted or {}
     items = list(items)
     found: dict[_KEY, Mapping[str, Any]] = {(item["kind"], item["metadata"]["name"]): item for item in items}
-    lines = [node_trouble(name, found.get(("Node", name)), since.get(name)) for name in nodes]
+    lines: list[str] = [_about(name, node_trouble(name, found.get(("Node", name)), since.get(name))) for name in nodes]
     lines += [deployment_trouble(name, found.get(("Deployment", name))) for name in deployments]
     lines += [daemonset_trouble(name, found["DaemonSet", name]) for name in DAEMONSETS if ("DaemonSet", name) in found]
     lines += [pod_trouble(item, since[item["spec"]["nodeName"]]) for item in items if item["kind"] == "Pod" and item["spec"].get("nodeName") in since]
     return [line for line in lines if line]
+
+
+def _about(node: str, trouble: str) -> AboutNode:
+    line = AboutNode(trouble)
+    line.node = node
+    return line
 
 
 def node_trouble(name: str, node: Mapping[str, Any] | None, since: datetime | None = None) -> str:

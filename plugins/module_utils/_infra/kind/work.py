@@ -304,11 +304,12 @@ class Work:
 
     def _not_ready(self, trouble: list[str]) -> NotReady:
         cluster = self._request.cluster
-        waiting_for = [name for name in cluster.node_names if any(line.startswith(f"node {name} ") for line in trouble)]
+        waiting_for = [line.node for line in trouble if isinstance(line, readiness.AboutNode)]
         said = {name: error for name in waiting_for if (error := self._engine.kubelet_says(name))}
         lines = [*trouble, *(f"the kubelet of {name} reports: {error}" for name, error in said.items())]
         text = "\n".join(f"  {line}" for line in lines)
-        return NotReady(f"cluster {cluster.name} was not ready after {self._request.timeout:.0f} s:\n{text}", missing=trouble, kubelet=said)
+        message = f"cluster {cluster.name} was not ready after {self._request.timeout:.0f} s:\n{text}"
+        return NotReady(message, missing=list(map(str, trouble)), kubelet=said)  # Ansible takes no subclass of str
 
     def _look(self) -> tuple[list[dict[str, Any]], list[str]]:
         argv = [

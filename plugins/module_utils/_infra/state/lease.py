@@ -76,9 +76,15 @@ def describe(seen: Object | None) -> str:
     """Say who holds the Lease, since when and for what."""
     if seen is None or not holder(seen):
         return "it was taken away"
+    who, period = _holding(seen)
+    return f"{who} holds it {period}"
+
+
+def _holding(seen: Object) -> tuple[str, str]:
+    """Return the holder, and since when and for what it has the Lease."""
     said, since = seen["metadata"].get("annotations") or {}, str(seen["spec"].get("acquireTime") or "an unknown time")
     since = since[:19] + "Z" if since.endswith("Z") else since
-    return f"{said.get(_WHO) or holder(seen)} holds it since {since}, for {said.get(_PURPOSE) or 'an unknown purpose'}"
+    return said.get(_WHO) or holder(seen), f"since {since}, for {said.get(_PURPOSE) or 'an unknown purpose'}"
 
 
 def expired(seen: Object, now: datetime, seconds: float = DURATION) -> bool:
@@ -124,9 +130,10 @@ def take_over(lease: Lease, run: Run, store: Store, progress: Progress) -> str:
     """Take the Lease from its holder, record that, and wait until the holder can't write any more. Return the record, or "" if the Lease was free."""
     while not lease.write(seen := lease.read(), run):
         lease.clock.sleep(_PAUSE / 10)
-    if holder(seen) in ("", run.identity):
+    if seen is None or holder(seen) in ("", run.identity):
         return ""
-    taken = {"time": stamp(lease.clock.now()), "by": run.who, "purpose": run.purpose, "from": describe(seen).replace(" holds it ", ", who held it ", 1)}
+    who, period = _holding(seen)
+    taken = {"time": stamp(lease.clock.now()), "by": run.who, "purpose": run.purpose, "from": f"{who}, who held it {period}"}
     store.write(_TAKEOVERS, f"{taken['time']} {run.identity}", json.dumps(taken).encode(), None)
     progress(f"{_told(taken)}; waiting {VALID_SECONDS:.0f} s until that run has stopped")
     until = lease.clock.monotonic() + VALID_SECONDS

@@ -115,6 +115,7 @@ def test_the_first_line_that_is_wrong_is_named(path: Path, tamper: Callable[[lis
     verified = ledger.verify(path, TRUST, "prod")
     assert (verified.line, len(verified.records)) == (line, line - 1)
     assert problem in verified.problem
+    assert verified.untrusted == (problem == "which is not trusted")
 
 
 @pytest.mark.parametrize("position", range(0, 2000, 97))

@@ -50,6 +50,11 @@ def test_what_is_missing(items: list[dict[str, Any]], lines: list[str]) -> None:
     assert readiness.missing(items, ["a"]) == lines
 
 
+def test_the_lines_about_nodes_name_them() -> None:
+    lines = readiness.missing([node("a"), node("b", "False")], ["a", "b", "c"])
+    assert [line.node for line in lines if isinstance(line, readiness.AboutNode)] == ["b", "c"]
+
+
 @pytest.mark.parametrize(
     ("items", "lines"),
     [
