@@ -70,3 +70,4 @@
           - "  eks_zones: [{{ eks_zones | join(', ') }}]"
           - "Then name a new standby region, and stop the old services when their region returns: docs/operate/restore.md#the-region"
       when: not ansible_check_mode or __failover.change | length == 0
+      vars: {__slipway_heading: What is left to do}

@@ -69,7 +69,7 @@
     - name: Show the promoted images
       ansible.builtin.debug:
         msg: "{{ lookup('slipway.platform.promotion', 'ending').lines }}"
-      vars: {__slipway_closes: true}
+      vars: {__slipway_heading: The promoted images, __slipway_closes: true}
 
     - name: Check the verdict
       ansible.builtin.import_tasks: tasks/promote/verdict.yml

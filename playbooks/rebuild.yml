@@ -105,3 +105,4 @@
     - name: Show how to reach the services
       ansible.builtin.debug:
         msg: "{{ [slipway_environment ~ ' is back'] + slipway.closing.requests.values() | list }}"
+      vars: {__slipway_heading: How to reach the services}

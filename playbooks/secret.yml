@@ -68,6 +68,7 @@
       ansible.builtin.debug:
         msg: "{{ __found.lines or 'no own secret of that name has a value, so nothing ' ~ __changed }}"
       vars:
+        __slipway_heading: The secrets
         __changed: "{{ 'would change' if ansible_check_mode else 'was changed' }}"
       when: slipway_reads or (__unsets and not __found.chosen)
 

@@ -47,6 +47,7 @@
       ansible.builtin.debug:
         msg: "{{ slipway.parts }}"
       when: parts | default(false) | bool
+      vars: {__slipway_heading: The resources of each role}
 
     - name: Check that every service is healthy and runs the intended version
       ansible.builtin.assert:

@@ -27,6 +27,7 @@
         msg: "{{ __listed.promotions or 'no promotion waits' }}"
       # The list would still have the version, below the line that says what would happen to it.
       when: not (ansible_check_mode and withdraw is defined)
+      vars: {__slipway_heading: The waiting promotions}
 
     - name: Write the list
       ansible.builtin.copy:

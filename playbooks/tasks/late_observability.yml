@@ -10,6 +10,7 @@
       ansible.builtin.debug:
         msg: "{{ slipway.closing.requests }}"
       when: slipway.closing.requests | length > 0 and not ansible_check_mode
+      vars: {__slipway_heading: How to reach the services}
 
     - name: Ensure metrics, logs and alerts
       ansible.builtin.include_tasks: "{{ __slipway_role }}"

@@ -11,6 +11,7 @@
 - name: Show who renews each certificate
   ansible.builtin.debug:
     msg: "{{ __certificates_renewal.renewers }}"
+  vars: {__slipway_heading: Who renews each certificate}
 
 # First, since all later tasks use the API.
 - name: Renew the certificates inside the cluster

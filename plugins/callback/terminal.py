@@ -296,7 +296,8 @@ class CallbackModule(Default):
         if (line := changes.line(found, check_mode)) and not is_told:
             self._say([f"  {'would have ' if check_mode else ''}{line}".removeprefix(margin)], _COLOURS.COLOR_CHANGED)
         if module == _DEBUG:
-            self._say(line.removeprefix(margin) for line in lines.of_message(result.task.name, values))
+            heading = result.task.vars.get(lines.HEADING, "")
+            self._say(line.removeprefix(margin) for line in lines.of_message(heading, values))
         elif module == _SUMMARY and "summary" in values:
             said = lines.of_summary(values["summary"], self._changes, check_mode)
             self._summary = [line for line in said if self._verb and line.startswith("  try:")]

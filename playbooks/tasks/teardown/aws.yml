@@ -39,6 +39,7 @@
     - name: Show what will be removed and what stays
       ansible.builtin.debug:
         msg: "{{ __teardown.listing }}"
+      vars: {__slipway_heading: What will be removed and what stays}
 
     - name: Remove the resources
       ansible.builtin.include_tasks: remove.yml

@@ -216,3 +216,4 @@
 - name: Show what stays
   ansible.builtin.debug:
     msg: "{{ __teardown.ending }}"
+  vars: {__slipway_heading: What stays}

@@ -93,3 +93,4 @@
     msg: "{{ __charts_asked }}"
   changed_when: true
   when: not __charts_reached
+  vars: {__slipway_heading: The charts that would be installed}

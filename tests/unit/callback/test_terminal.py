@@ -45,7 +45,9 @@ OURS = """
   tasks:
     - {name: Look around, ansible.builtin.assert: {that: true}}
     - {name: Release, tags: release, slipway.platform.release: {broken: "{{ broken | default(false) }}"}}
-    - {name: Show the address, ansible.builtin.debug: {msg: ["curl 'a: b'", "\\e[2J"]}}
+    - name: Show the address
+      ansible.builtin.debug: {msg: ["curl 'a: b'", "\\e[2J"]}
+      vars: {__slipway_heading: The address}
     - {name: Ask, ansible.builtin.pause: {prompt: Type the name}, when: ask is defined}
     - {name: Keep a secret, ansible.builtin.command: "sh -c 'echo hunter$((1+1)); exit 1'", no_log: true, when: secret is defined}
     - {name: Show a variable, ansible.builtin.debug: {var: use}, when: use is defined}

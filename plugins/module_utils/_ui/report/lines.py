@@ -28,7 +28,8 @@ _STAGES = {
     **{"scan": "scanning", "audit": "auditing", "drill": "drilling", "restore": "restoring", "teardown": "removing"},
     **dict.fromkeys(("status", "waiting", "costs"), "reading"),
 }
-_PLAIN = re.compile(r"Show (?:the result|the verdicts|where)|Say |Warn |Report ")
+HEADING = "__slipway_heading"
+"""A task ``debug`` gives its list or mapping a heading with this variable. Its value is no template."""
 
 
 def stage(named: str, play: str, role: str, check_mode: bool) -> str:
@@ -49,14 +50,13 @@ def foretells(line: str) -> bool:
     return bool(re.search(r"\b[Ww]ould\b", line))
 
 
-def of_message(name: str, result: Result) -> list[str]:
+def of_message(heading: str, result: Result) -> list[str]:
     """Return the output of the task ``debug``, without quotes, so that commands can be copied."""
     messages = [one["msg"] for one in result.get("results") or [result] if "msg" in one]
     said = [line for message in messages for line in _plain(message)]
-    if _PLAIN.match(name) or not said or all(isinstance(message, str) for message in messages):
+    if not heading or not said or all(isinstance(message, str) for message in messages):
         return [f"  {line}" for line in said]
-    heading = re.sub(r"\A(?:Show|Name) ", "", name)
-    return [f"  {heading[:1].upper()}{heading[1:]}:", *(f"    {line}" for line in said)]
+    return [f"  {heading}:", *(f"    {line}" for line in said)]
 
 
 def _plain(value: Any) -> Iterator[str]:

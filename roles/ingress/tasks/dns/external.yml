@@ -10,6 +10,7 @@
   ansible.builtin.debug:
     msg: "{{ __ingress_dns_instance.unfit | items | map('join', ' is not used: ') | map('slipway.platform.printable') }}"
   when: __ingress_dns_instance.unfit | length > 0
+  vars: {__slipway_heading: The instances of external-dns that do not serve the environment}
 
 - name: Show the host name that gets no record
   ansible.builtin.debug:
