@@ -48,6 +48,7 @@
     - name: Delete the kept copy
       slipway.platform.backup_copy: *copy
       when: copy is defined
+      vars: {__slipway_deletes: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

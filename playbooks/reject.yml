@@ -78,6 +78,7 @@
       slipway.platform.promotion_waiting:
         rejected: "{{ __rejection.statements | map(attribute='digest') }}"
         store_optional: true
+      vars: {__slipway_deletes: true}
 
     - name: Show the result
       ansible.builtin.debug:

@@ -56,6 +56,7 @@
           slipway.platform.backup_copy:
             step: drop
           when: __swapped is not defined
+          vars: {__slipway_deletes: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

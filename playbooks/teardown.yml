@@ -64,6 +64,7 @@
         state: absent
       loop: "{{ __teardown_files }}"
       when: cluster_provider == 'kind'
+      vars: {__slipway_deletes: true}
 
     - name: Remove the environment from AWS
       ansible.builtin.include_tasks: tasks/teardown/aws.yml

@@ -5,6 +5,7 @@
     project_dir: "{{ slipway_project_dir }}"
   when: registry_provider == 'ecr'
   tags: image
+  vars: {__slipway_deletes: true}
 
 - name: Add the given tag to the images of the services
   slipway.platform.image_promote:

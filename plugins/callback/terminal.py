@@ -276,7 +276,7 @@ class CallbackModule(Default):
     def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
         self._end_task()
         module, values = _module(result.task), result.result
-        found = [] if module in changes.BOOKKEEPING else changes.of_task(result.task.name or module, values)
+        found = [] if module in changes.BOOKKEEPING else _changes_of(result.task, values)
         self._changes += found
         if (name := module.removeprefix(_OURS)) in (document.MODULES if self._document else ending.HEARD):
             self._heard[name] = values
@@ -426,6 +426,13 @@ class CallbackModule(Default):
 
 def _module(task: Task) -> str:
     return str(task.resolved_action or task.action)
+
+
+def _changes_of(task: Task, values: changes.Result) -> list[changes.Change]:
+    name = task.name or _module(task)
+    is_ours = _is_ours(task.get_path().rpartition(":")[0])
+    deletes = changes.DELETES in task.vars if is_ours else changes.seems_to_delete(name)
+    return changes.of_task(name, values, deletes)
 
 
 def _is_preview(task: Task) -> bool:

@@ -14,6 +14,7 @@
   slipway.platform.promotion_waiting:
     done: "{{ __promotion.plan_file }}"
     policy: "{{ __promotion.policy }}"
+  vars: {__slipway_deletes: true}
 
 - name: Remove what no revision needs any more
   ansible.builtin.import_tasks: ../unused.yml

@@ -51,3 +51,4 @@
         state: absent
       check_mode: false
       changed_when: false
+      vars: {__slipway_deletes: true}

@@ -15,6 +15,7 @@
     namespaces: "{{ lookup('slipway.platform.teardown').namespaces }}"
   register: __teardown_inside
   failed_when: __teardown_inside is failed or not __teardown_inside.reached
+  vars: {__slipway_deletes: true}
 
 - name: Remove the environment's results from the cluster
   slipway.platform.results:
@@ -22,3 +23,4 @@
     values: {}
     home: "{{ slipway.home }}"
     state: absent
+  vars: {__slipway_deletes: true}

@@ -10,6 +10,7 @@
   environment:
     ANSIBLE_CONFIG: "{{ ansible_config_file | default('', true) }}"
   vars:
+    __slipway_deletes: true
     __options: {__teardown_with_host: true, slipway_purge: "{{ __teardown_purge }}", save: "{{ save | default(true) | bool }}"}
     __modes: "{{ ['--check'] if ansible_check_mode else [] }}"
   loop: "{{ slipway.guests.names | map('regex_replace', '^', inventory_dir | realpath | dirname ~ '/') | select('directory') }}"

@@ -48,6 +48,7 @@
     namespace: "{{ slipway_namespace }}"
     state: absent
   when: __teardown.reached and slipway.tree.controller | default('') == 'flux'
+  vars: {__slipway_deletes: true}
 
 # While the cluster's controllers run, they delete the AWS resources that they created.
 - name: Remove the gateway
@@ -71,6 +72,7 @@
     name: observability
     namespace: "{{ slipway.namespaces.observability }}"
   when: __teardown.reached and observability_grafana.namespace | default('') | length > 0
+  vars: {__slipway_deletes: true}
 
 - name: Remove the schedules from Velero's namespace
   ansible.builtin.include_role:
@@ -87,6 +89,7 @@
     namespaces: "{{ __teardown.namespaces }}"
     everything: "{{ __teardown.takes_cluster }}"
   when: __teardown.reached
+  vars: {__slipway_deletes: true}
 
 - name: Remove the DNS records of orphaned load balancers
   slipway.platform.aws_sweep:
@@ -94,6 +97,7 @@
     aliases: "{{ __teardown.aliases }}"
     keep: "{{ __teardown_all_but_names }}"
   vars:
+    __slipway_deletes: true
     __teardown_all_but_names: "{{ __teardown_looks.results | map(attribute='found') | flatten | map(attribute='kind') | difference(['alias record']) }}"
   when: not __teardown.reached and __teardown.aliases | length > 0
 
@@ -158,6 +162,7 @@
     home: "{{ __teardown_state_backend }}"
     state: absent
   when: __teardown.reached
+  vars: {__slipway_deletes: true}
 
 - name: Give the Lease back before its cluster goes
   slipway.platform.lease:
@@ -194,6 +199,7 @@
     path: "{{ item }}"
     state: absent
   loop: "{{ __teardown_files }}"
+  vars: {__slipway_deletes: true}
 
 - name: Find and remove leftovers
   slipway.platform.aws_sweep:

@@ -3,3 +3,4 @@
   slipway.platform.backup_store:
     backups: "{{ backup_settings }}"
     state: left
+  vars: {__slipway_deletes: true}

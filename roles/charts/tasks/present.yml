@@ -67,6 +67,7 @@
         wait: true
         timeout: "{{ charts_timeout }}s"
       loop: "{{ __charts_left | difference(__charts_kept) }}"
+      vars: {__slipway_deletes: true}
   always:
     # Also after a failure: a name that stayed in the list would claim the next release of that name, whoever installs it.
     - name: Find the releases that exist now

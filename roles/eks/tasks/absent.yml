@@ -5,6 +5,7 @@
     nodegroups: "{{ __eks_names_of_nodegroups }}"
     state: absent
   when: eks_nodes == 'managed'
+  vars: {__slipway_deletes: true}
 
 - name: Remove the cluster
   slipway.platform.eks_cluster:
@@ -13,6 +14,7 @@
     unprotect: true
     tags: "{{ __eks_tags }}"
     timeout: "{{ eks_timeout }}"
+  vars: {__slipway_deletes: true}
 
 - name: Remove the leftovers of its controllers
   slipway.platform.aws_sweep:
@@ -22,12 +24,14 @@
       - /aws/otel/containerinsights/{{ eks_name }}/
       - /aws/cwagent/{{ eks_name }}/
       - /aws/containerinsights/{{ eks_name }}/
+  vars: {__slipway_deletes: true}
 
 - name: Remove the file system of shared volumes, or only the way to it
   slipway.platform.efs_file_system:
     name: "{{ eks_name }}"
     state: absent
     keep_data: "{{ eks_keep_data }}"
+  vars: {__slipway_deletes: true}
 
 # AWS deletes the network interfaces of load balancers some minutes after the load balancers.
 - name: Remove the network
@@ -39,11 +43,13 @@
   until: __eks_vpc is not failed or __eks_vpc.holders is not defined
   retries: 20
   delay: 15
+  vars: {__slipway_deletes: true}
 
 - name: Remove the IAM roles
   slipway.platform.iam_role:
     roles: "{{ __eks_names_of_roles }}"
     state: absent
+  vars: {__slipway_deletes: true}
 
 - name: Schedule the deletion of the KMS key
   slipway.platform.kms_key:
@@ -54,12 +60,14 @@
   slipway.platform.log_group:
     groups: [{name: "/aws/eks/{{ eks_name }}/cluster"}]
     state: absent
+  vars: {__slipway_deletes: true}
 
 - name: Remove the kubeconfig
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
   loop: ["{{ eks_kubeconfig }}", "{{ eks_kubeconfig }}.token.py"]
+  vars: {__slipway_deletes: true}
 
 - name: Return the role's result
   ansible.builtin.set_fact:

@@ -24,6 +24,7 @@
         targets: "{{ (__ingress_there.addresses | default([])) + ingress_balancers }}"
     keep: [record elsewhere]
   when: ingress_provider == 'aws'
+  vars: {__slipway_deletes: true}
 
 - name: Remove the gateway and its load balancer
   slipway.platform.k8s_absent:
@@ -31,6 +32,7 @@
     namespaces: ["{{ ingress_namespace }}"]
     timeout: "{{ __ingress_aws_timeout }}"
   when: ingress_kubeconfig | length > 0
+  vars: {__slipway_deletes: true}
 
 # ACM reports the certificate as in use for some minutes after its load balancer is deleted.
 - name: Remove the ACM certificate
@@ -45,3 +47,4 @@
   retries: 40
   delay: 15
   when: ingress_provider == 'aws' and ingress_hostnames | length > 0
+  vars: {__slipway_deletes: true}

@@ -52,6 +52,7 @@
         namespace: "{{ ingress_namespace }}"
         definitions: []
       when: __ingress_answers
+      vars: {__slipway_deletes: true}
 
 - name: Apply the certificate to the gateway
   ansible.builtin.include_tasks: gateway.yml

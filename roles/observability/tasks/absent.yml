@@ -5,9 +5,11 @@
     kubeconfig: "{{ observability_kubeconfig }}"
     name: observability
     namespace: "{{ observability_earlier.namespace | default(observability_namespace) }}"
+  vars: {__slipway_deletes: true}
 
 - name: Remove the copy of the password
   slipway.platform.secret_store:
     kubeconfig: "{{ observability_kubeconfig }}"
     set: observability
     store_namespace: "{{ observability_store_namespace }}"
+  vars: {__slipway_deletes: true}

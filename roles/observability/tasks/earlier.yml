@@ -5,3 +5,4 @@
     kubeconfig: "{{ observability_kubeconfig }}"
     name: observability
     namespace: "{{ observability_earlier.namespace }}"
+  vars: {__slipway_deletes: true}

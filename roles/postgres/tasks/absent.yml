@@ -17,18 +17,21 @@
         lift_deletion_protection: true
         timeout: "{{ postgres_rds_timeout }}"
       register: __postgres_removed
+      vars: {__slipway_deletes: true}
 
     - name: Remove the security group
       slipway.platform.security_group:
         security_groups: [{name: "{{ postgres_name }}-database"}]
         tags: "{{ postgres_tags }}"
         state: absent
+      vars: {__slipway_deletes: true}
 
     - name: Remove the logs
       slipway.platform.log_group:
         groups: "{{ __postgres_log_groups }}"
         state: absent
       when: postgres_log_exports | length > 0
+      vars: {__slipway_deletes: true}
 
     # Snapshots, backups and restored instances are unreadable without the key.
     - name: Schedule the deletion of the KMS key

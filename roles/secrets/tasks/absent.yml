@@ -14,17 +14,20 @@
         associations:
           - {namespace: "{{ secrets_operator_namespace }}", service_account: "{{ __secrets_operator }}"}
         state: absent
+      vars: {__slipway_deletes: true}
 
     - name: Remove the IAM role
       slipway.platform.iam_role:
         roles: [{name: "{{ __secrets_role }}"}]
         state: absent
+      vars: {__slipway_deletes: true}
 
     - name: Delete the secrets
       slipway.platform.secretsmanager_secret:
         secrets: "{{ __secrets_names_in_aws }}"
         state: absent
         recovery_days: "{{ secrets_recovery_days }}"
+      vars: {__slipway_deletes: true}
 
 - name: Delete the secrets on their server
   slipway.platform.secret_mirror:
@@ -34,3 +37,4 @@
     default_path: "{{ secrets_prefix }}"
     state: "{{ 'absent' if secrets_recovery_days | int == 0 else 'deleted' }}"
   when: __secrets_way == 'mirror'
+  vars: {__slipway_deletes: true}

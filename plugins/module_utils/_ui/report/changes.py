@@ -20,10 +20,11 @@ BOOKKEEPING = tuple(
 """Modules whose changes only note what a run did."""
 WAITS = "__slipway_waits"
 """A task with this variable fails only to end the run with status 2. The run waits, and has said so."""
+DELETES = "__slipway_deletes"
+"""A task with this variable deletes. A plan counts it so, if its result names no objects."""
 # Named first, so that they are the last to be left out. Those at the front hold data.
 _WEIGHTY = ("database", "volume", "PersistentVolumeClaim", "Namespace", "StatefulSet", "image", "Deployment", "CronJob", "HTTPRoute", "Secret")
 
-_UNNAMED = "in the task "
 _BY_CONTENT, _DIGEST = ("ConfigMap", "Job"), re.compile(r"-[0-9a-f]{8,}\Z")
 _TASK = re.compile(r"(?:Apply|Build|Compile|Create|Delete|Download|Ensure|Remove) the (.+?)(?: (?:is|are) \w+)?")
 _DONE = {
@@ -48,22 +49,31 @@ _LABELS = {Action.DELETED: "DELETE", Action.UNUSED: "unused", Action.ADDED: "add
 
 @dataclass(frozen=True)
 class Change:
-    """``kind`` is empty if ``name`` tells it, or is the name of a task. ``done``: such as "built the images"."""
+    """``kind`` is empty if ``name`` tells it, or is the name of a task. ``done``: such as "built the images".
+
+    ``is_vague``: ``name`` only quotes the task.
+    """
 
     action: Action
     name: str
     kind: str = ""
     namespace: str = ""
     done: str = field(default="", compare=False)
+    is_vague: bool = False
 
 
-def of_task(name: str, result: Result) -> list[Change]:
-    """Return the changes of a task. If its result names none, the task stands for them, and its verb tells whether it deletes."""
+def of_task(name: str, result: Result, deletes: bool = False) -> list[Change]:
+    """Return the changes of a task. If its result names none, the task stands for them."""
     found: list[Change] = []
     for one in _entries(result, "results", "changed") or [result]:
         if one.get("changed"):
-            found += _paired(list(_named(one))) or [_whole(name)]
+            found += _paired(list(_named(one))) or [_whole(name, deletes)]
     return list(dict.fromkeys([*found, *(Change(Action.UNUSED, one["name"], one["kind"]) for one in _entries(result, "unused", "name", "kind"))]))
+
+
+def seems_to_delete(task: str) -> bool:
+    """Guess from the name of a user's own task, which lacks our variable."""
+    return task.partition(" ")[0] in ("Remove", "Delete")
 
 
 def _paired(changes: Sequence[Change]) -> list[Change]:
@@ -74,12 +84,12 @@ def _paired(changes: Sequence[Change]) -> list[Change]:
     return [replace(stems[one], action=Action.CHANGED) if one in pairs else one for one in changes]
 
 
-def _whole(task: str) -> Change:
+def _whole(task: str, deletes: bool) -> Change:
     """Name "registry image" for "Build the registry image". Quote a name that has another form."""
     found, (verb, _, rest) = _TASK.fullmatch(task), task.partition(" ")
-    action = Action.DELETED if verb in ("Remove", "Delete") else Action.CHANGED
+    action = Action.DELETED if deletes else Action.CHANGED
     done = f"{_DONE[verb]} {rest}" if verb in _DONE and ", and " not in rest else ""
-    return Change(action, found[1] if found else f'{_UNNAMED}"{task}"', done=done)
+    return Change(action, found[1] if found else f'in the task "{task}"', done=done, is_vague=not found)
 
 
 def _named(result: Result) -> Iterator[Change]:
@@ -123,7 +133,7 @@ def line(changes: Sequence[Change], check_mode: bool = False) -> str:
     """Return the changes of a task in a line, deletions first. Only a check names a task whose name tells no deed."""
     if len(changes) == 1 and changes[0].done:
         return changes[0].done
-    changes = [one for one in changes if check_mode or one.action is Action.DELETED or not one.name.startswith(_UNNAMED)]
+    changes = [one for one in changes if check_mode or one.action is Action.DELETED or not one.is_vague]
     groups = {action: _groups(changes, action) for action in Action if action is not Action.UNUSED}
     told = [action for action in groups if groups[action]]
     return " · ".join(f"{action} {_fill(groups[action], 1, WIDTH // len(told))[0]}" for action in told)

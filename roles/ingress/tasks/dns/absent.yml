@@ -13,6 +13,7 @@
     names: "{{ ingress_hostnames }}"
     targets: "{{ (__ingress_there | default({})).addresses | default([]) + ingress_balancers }}"
   when: (ingress_provider == 'aws' or __ingress_dns_has_role) if __ingress_dns_on else __ingress_dns_earlier.zone_id | length > 0
+  vars: {__slipway_deletes: true}
 
 - name: Remove the permissions of external-dns
   ansible.builtin.include_tasks: revoke.yml

@@ -16,6 +16,7 @@
   when:
     - ingress_provider == 'aws' and __ingress_dns_earlier.zone_id | default('') | length > 0
     - not __ingress_dns_on or __ingress_dns_earlier.registry != __ingress_dns_instance.registry
+  vars: {__slipway_deletes: true}
 
 - name: Ensure the DNS records
   slipway.platform.route53_record:

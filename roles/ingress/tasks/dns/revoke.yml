@@ -5,8 +5,10 @@
     associations:
       - {namespace: "{{ __ingress_dns_earlier.namespace | default(__ingress_dns_context.namespace) }}", service_account: external-dns}
     state: absent
+  vars: {__slipway_deletes: true}
 
 - name: Remove the IAM role of external-dns
   slipway.platform.iam_role:
     roles: [{name: "{{ __ingress_dns_role }}"}]
     state: absent
+  vars: {__slipway_deletes: true}

@@ -3,16 +3,19 @@
   slipway.platform.cloudwatch_alarm:
     prefix: "{{ __observability_aws_prefix }}"
     alarms: []
+  vars: {__slipway_deletes: true}
 
 - name: Remove the dashboards
   slipway.platform.cloudwatch_dashboard:
     prefix: "{{ __observability_aws_boards }}"
     dashboards: {}
+  vars: {__slipway_deletes: true}
 
 - name: Remove the topics
   slipway.platform.sns_topic:
     topics: [{name: "{{ __observability_aws_topics.page }}"}, {name: "{{ __observability_aws_topics.ticket }}"}]
     state: absent
+  vars: {__slipway_deletes: true}
 
 # Other environments on the same cluster may still need the add-on. Logs stay until their retention ends, or until the cluster is removed.
 - name: Remove the EKS add-on
@@ -22,9 +25,11 @@
     state: absent
     timeout: "{{ observability_timeout }}"
   when: not __observability_aws_shared
+  vars: {__slipway_deletes: true}
 
 - name: Remove the IAM role of the agent
   slipway.platform.iam_role:
     roles: [{name: "{{ __observability_aws_role }}"}]
     state: absent
   when: not __observability_aws_shared
+  vars: {__slipway_deletes: true}

@@ -31,7 +31,6 @@ JOB = {"kind": "Job", "name": "a-0123abcd"}
         ("Ensure", {"actions": [], "before": {"a": {}, "b": {"x": 1}}, "after": {"a": {"x": 1}, "b": {}}}, "deleted b · added a"),
         ("Write", {"files": ["a.yml"], "removed": ["b.yml"]}, "deleted b.yml · changed a.yml"),
         ("Ensure the kind cluster is present", {"actions": [], "before": {"nodes": 1}, "after": {"nodes": 3}}, "changed kind cluster"),
-        ("Remove the registry", {}, "deleted registry"),
         ("Loop", {"results": [{"changed": True, "built": ["a"]}, {"changed": False, "built": ["b"]}]}, "added a (image)"),
         (
             "A foreign module",
@@ -43,6 +42,14 @@ JOB = {"kind": "Job", "name": "a-0123abcd"}
 )
 def test_changes_are_named(task: str, result: dict[str, Any], expected: str) -> None:
     assert changes.line(changes.of_task(task, {"changed": True, **result})) == expected
+
+
+@pytest.mark.parametrize(
+    ("task", "expected"),
+    [("Remove the registry", "deleted registry"), ("Drop it", 'deleted in the task "Drop it"')],
+)
+def test_a_task_deletes_whatever_its_name_is(task: str, expected: str) -> None:
+    assert changes.line(changes.of_task(task, {"changed": True}, deletes=True)) == expected
 
 
 def test_a_check_leaves_out_no_change() -> None:
