@@ -55,6 +55,7 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __approval.lines }}"
+      vars: {__slipway_foretells: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

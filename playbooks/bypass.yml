@@ -36,6 +36,7 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __bypass.lines }}"
+      vars: {__slipway_foretells: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

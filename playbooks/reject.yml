@@ -61,6 +61,7 @@
         - name: Show the result of the lift
           ansible.builtin.debug:
             msg: "{{ __lift.lines | slipway.platform.printable }}"
+          vars: {__slipway_foretells: true}
 
         - name: Stop after the lift
           ansible.builtin.meta: end_play
@@ -83,6 +84,7 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __rejection.lines }}"
+      vars: {__slipway_foretells: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

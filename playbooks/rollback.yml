@@ -92,6 +92,7 @@
     - name: Show the result
       ansible.builtin.debug:
         msg: "{{ __slipway_rollback.summary }}"
+      vars: {__slipway_foretells: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

@@ -60,6 +60,7 @@
       ansible.builtin.debug:
         msg: "{{ __release.summary }}"
       when: ansible_check_mode and not __release.waits
+      vars: {__slipway_foretells: true}
 
     - name: End the run if the rollout continues later
       ansible.builtin.include_tasks: tasks/rollout_waits.yml

@@ -39,6 +39,7 @@
       loop: "{{ __slipway_rotation.rotated }}"
       loop_control:
         label: "{{ item.secret }}"
+      vars: {__slipway_foretells: true}
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

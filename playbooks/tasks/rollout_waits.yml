@@ -4,6 +4,7 @@
   ansible.builtin.debug:
     msg: "{{ __waits.lines + (__waits.summary | default([]) or [__resume]) }}"
   vars:
+    __slipway_foretells: true
     __resume: "to resume after {{ __waits.next_time }}, {{ __command }}"
     # Only a promotion records itself.
     __command: "{{ 'repeat this command' if slipway.run.promotes else 'run: ' ~ lookup('slipway.platform.playbook_command', 'rollout') }}"

@@ -62,7 +62,7 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible.utils.display import Display
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import as_typed, with_verbs
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Passing, printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import AS_VERB, DOCUMENT, HANDOVER, SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import changes, document, ending, fit, lines
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.cause import cause
@@ -154,7 +154,7 @@ class _Watched:
             return
         elif not self.mutes or args or options:  # the core's lines have no options
             self.warnings += [msg.removeprefix("[WARNING]:").strip()] if msg.startswith("[WARNING]") else []
-            self.foretold = self.foretold or (lines.foretells(msg) and not msg.startswith("[WARNING]"))
+            self.foretold |= isinstance(msg, Foretold)
             msg = with_verbs(msg, self.door, self.start) if self.advises or msg.startswith("[WARNING]") else msg
             self.of_task += [] if args or options else [msg.removeprefix("    ")]
             self._show(msg, args, options)
@@ -295,6 +295,7 @@ class CallbackModule(Default):
         is_told = _is_preview(result.task) or (module == f"{_OURS}promotion_statement" and values.get("lines"))
         if (line := changes.line(found, check_mode)) and not is_told:
             self._say([f"  {'would have ' if check_mode else ''}{line}".removeprefix(margin)], _COLOURS.COLOR_CHANGED)
+        self._note_foretold(result.task, has_changes=bool(line))
         if module == _DEBUG:
             heading = result.task.vars.get(lines.HEADING, "")
             self._say(line.removeprefix(margin) for line in lines.of_message(heading, values))
@@ -304,6 +305,11 @@ class CallbackModule(Default):
             self._say(line for line in said if line not in self._summary)
         elif module == f"{_OURS}rollout":
             self._say(line.removeprefix(margin) for line in lines.of_rollout(values))
+
+    def _note_foretold(self, task: Task, has_changes: bool) -> None:
+        tells = has_changes or _module(task) == _SUMMARY or lines.FORETELLS in task.vars
+        if self._watched and task.check_mode and tells:
+            self._watched.foretold = True
 
     def v2_runner_on_failed(self, result: CallbackTaskResult, ignore_errors: bool = False) -> None:
         self._end_task()
@@ -420,7 +426,6 @@ class CallbackModule(Default):
         assert self._watched
         door, start = self._watched.door, self._watched.start
         shown = [printable(with_verbs(line, door, start).expandtabs()) for line in said]
-        self._watched.foretold |= any(map(lines.foretells, shown))
         self._watched.say(shown, color=colour, stderr=stderr)
 
 

@@ -19,6 +19,16 @@ class Passing(str):
     __slots__ = ()
 
 
+class Foretold(str):
+    """A line that tells what a run without --check would do. A check without one, and without changes, is idle."""
+
+    __slots__ = ()
+
+
+def foretold_if(check_mode: bool, line: str) -> str:
+    return Foretold(line) if check_mode else line
+
+
 # Unicode's Default_Ignorable_Code_Point (DerivedCoreProperties.txt) outside the categories below: invisible letters and marks.
 _INVISIBLE = re.compile("[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u3164\ufe00-\ufe0f\uffa0\U000e0000-\U000e0fff]")
 # Control and format characters (C0, C1, escape, bidirectional overrides, zero width), lone surrogates, and the line and paragraph separators.

@@ -21,10 +21,13 @@ from support.tree import CHECKOUT
 ACTION = """
 from dataclasses import make_dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Passing
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import CoreAction
 
 def work(params, check_mode, progress):
+    if params["plans"]:
+        progress(Foretold("a run saves the data") if params["plans"] == "marked" else "a log says that it would retry")
+        return make_dataclass("Result", ["changed"])(False)
     for step in range(50):
         progress(Passing(f"step {step}"))
     progress("a line that stays")
@@ -35,7 +38,7 @@ def work(params, check_mode, progress):
     return make_dataclass("Result", values)(**values)
 
 class ActionModule(CoreAction):
-    argument_spec = {"broken": {"type": "bool"}}
+    argument_spec = {"broken": {"type": "bool"}, "plans": {"type": "str"}}
     work = staticmethod(work)
 """
 OURS = """
@@ -52,6 +55,16 @@ OURS = """
     - {name: Keep a secret, ansible.builtin.command: "sh -c 'echo hunter$((1+1)); exit 1'", no_log: true, when: secret is defined}
     - {name: Show a variable, ansible.builtin.debug: {var: use}, when: use is defined}
     - {name: Use a setting, ansible.builtin.debug: {msg: "{{ setting }}"}, when: use is defined}
+"""
+CHECKED = """
+- name: Check the shop
+  hosts: all
+  gather_facts: false
+  tasks:
+    - {name: Plan, tags: marked, slipway.platform.release: {plans: marked}}
+    - {name: Quote a log, tags: quoted, slipway.platform.release: {plans: quoted}}
+    - {name: Tell, tags: told, ansible.builtin.debug: {msg: a run renews it}, vars: {__slipway_foretells: true}}
+    - {name: Drop it, tags: drop, ansible.builtin.debug: {}, changed_when: true, vars: {__slipway_deletes: true}}
 """
 THEIRS = """
 - ansible.builtin.import_playbook: slipway.platform.site
@@ -71,8 +84,9 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for plugins in (CHECKOUT / "plugins").iterdir():
         if plugins.name not in ("action", "callback"):
             (collection / "plugins" / plugins.name).symlink_to(plugins)
-    for name, text in {"plugins/action/release.py": ACTION, "playbooks/site.yml": OURS}.items():
-        (collection / name).parent.mkdir()
+    texts = {"plugins/action/release.py": ACTION, "playbooks/site.yml": OURS, "playbooks/checked.yml": CHECKED}
+    for name, text in texts.items():
+        (collection / name).parent.mkdir(exist_ok=True)
         (collection / name).write_text(text)
     (folder / "play.yml").write_text(THEIRS)
     (folder / "vars.yml").write_text('setting: "{{ nothing }}"\n')
@@ -139,6 +153,21 @@ def test_a_check_says_what_the_run_would_do(project: Path, skipped: str, said: s
     options = ("slipway.platform.site", "--check", "--skip-tags", skipped)
     ended = ansible_playbook(*HERE, *options, environ=settings(project))
     assert (said in ended.stdout, ended.stdout.count("would")) == (True, 1)
+
+
+@pytest.mark.parametrize(("tag", "is_idle"), [("marked", False), ("told", False), ("quoted", True)])
+def test_marks_and_not_words_tell_that_a_check_found_work(project: Path, tag: str, is_idle: bool) -> None:
+    ended = ansible_playbook(*HERE, "slipway.platform.checked", "--check", "--tags", tag, environ=settings(project))
+    assert (ended.returncode, "would change nothing" in ended.stdout) == (0, is_idle)
+
+
+def test_a_plan_counts_our_marked_tasks_and_the_removals_of_a_user_as_deletions(project: Path) -> None:
+    task = "{name: Remove the cache, ansible.builtin.debug: {}, changed_when: true, tags: drop}"
+    plays = f"- import_playbook: slipway.platform.checked\n- {{hosts: all, gather_facts: false, tasks: [{task}]}}\n"
+    (project / "drop.yml").write_text(plays)
+    options = ("--check", "--diff", "--tags", "drop")
+    ended = ansible_playbook(*HERE, project / "drop.yml", *options, environ=settings(project))
+    assert ended.stdout.startswith("Plan: 0 to add, 0 to change, 2 to DELETE")
 
 
 @pytest.mark.parametrize("broken", [False, True])

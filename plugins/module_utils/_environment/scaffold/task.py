@@ -14,7 +14,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import files as _files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import aws, jobs, names, pins, reservation, trust, upgrade
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import LAST, File, files, small
 
@@ -68,7 +68,8 @@ def _created(folder: Path, params: dict[str, Any], check_mode: bool, progress: P
     kept = [file.path for file in wanted if file not in missing and not _same(folder / file.path, file)]
     if not check_mode:
         write(folder, missing)
-    progress(f"{folder} {'would get' if check_mode else 'has'} {_MADE[kind].format(name)}")
+    made = _MADE[kind].format(name)
+    progress(Foretold(f"{folder} would get {made}") if check_mode else f"{folder} has {made}")
     for line in (*_notes(kind, kept, repository, pin), *(() if check_mode else _next_steps(folder, started, kind))):
         progress(line)
     return Result(str(folder), [file.path for file in missing], kept, [diff(file) for file in missing])
@@ -93,8 +94,9 @@ def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: 
     after = {each.path: each.text for each in planned.written}
     for path, text in planned.before.items():
         progress(f"{path}: {'obsolete' if path not in after else 'outdated' if text else 'missing'}")
-    done = "would be upgraded" if check_mode else "are upgraded"
-    progress(f"{len(planned.before)} files {done}" if planned.before else "all generated files and pins are current")
+    counted = f"{len(planned.before)} files"
+    done = Foretold(f"{counted} would be upgraded") if check_mode else f"{counted} are upgraded"
+    progress(done if planned.before else "all generated files and pins are current")
     for line in (*(() if pin else pins.UNKNOWN), *(["Next:"] if steps else []), *(f"  {each}" for each in steps)):
         progress(line)
     shown = [diff(File(path, after.get(path, ""))) | {"before": text} for path, text in planned.before.items()]

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import busy
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import count
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.request import requests_of
@@ -22,7 +22,7 @@ def evidence(params: dict[str, Any], check_mode: bool, progress: Progress) -> Re
         plans = [(request.service, ", ".join(sorted(request.checks))) for request in wanted]
         lines = [f"would verify {service}: {checks}; nothing was verified" for service, checks in plans]
         for line in lines:
-            progress(line)
+            progress(Foretold(line))
         return Result((), tuple(lines))
     if not wanted:
         return Result((), (), count(()))

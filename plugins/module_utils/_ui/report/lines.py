@@ -17,7 +17,9 @@ Result = Mapping[str, Any]
 SERVICES = 3
 STEPS = 3
 NOTHING_TO_DO = "nothing was changed, and a run without --check would change nothing"
-"""The end of a check in which no step has anything to do. So each step that would act must say so with "would"."""
+"""The end of a check in which no step has anything to do. Any other step reports a change or a ``Foretold``."""
+FORETELLS = "__slipway_foretells"
+"""In a check, the message of a task ``debug`` with this variable counts as ``Foretold``."""
 
 
 DOING = "__slipway_doing"
@@ -44,10 +46,6 @@ def progress(doing: str, detail: str) -> str:
     """A release runs its migrations, so only the name of their Job tells that stage."""
     migrates = doing.startswith(("rolling", "releasing")) and re.search(r"-migrate-[0-9a-f]", detail)
     return f"{'migrating' if migrates else doing}: {detail.strip()}"
-
-
-def foretells(line: str) -> bool:
-    return bool(re.search(r"\b[Ww]ould\b", line))
 
 
 def of_message(heading: str, result: Result) -> list[str]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.clone import databases, files, plan, source
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
@@ -39,7 +39,7 @@ def backup_clone(params: dict[str, Any], check_mode: bool, progress: Progress) -
         raise NotFound("\n".join([f"there is nothing to copy from {name}; if it has these services, run site.yml there, which declares their data", *lines]))
     action = plan.action(name, steps)
     if check_mode:
-        for line in (*lines, f"Would {action}"):
+        for line in (*lines, Foretold(f"Would {action}")):
             progress(line)
         return Prepared(action)
     with swaps.preparing([step.part for step in steps], action, PLAYBOOK, asked) as swap:

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NOT_YET, Busy, Denied, InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, labels, migrated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -56,7 +56,8 @@ def backup_drill(params: dict[str, Any], check_mode: bool, progress: Progress) -
     context = replace(context, store=_store(given, outcome, progress))
     secrets = _look(client, context, backend, params, outcome)
     if check_mode:
-        progress(f"Would restore {', '.join(each.part.name for each in outcome.parts) or 'nothing'} into the namespace {params['namespace']}")
+        names = ", ".join(each.part.name for each in outcome.parts) or "nothing"
+        progress(Foretold(f"Would restore {names} into the namespace {params['namespace']}"))
         outcome.check_known()
         return Result({}, [], outcome.report(), outcome.warnings())
     if context.store:

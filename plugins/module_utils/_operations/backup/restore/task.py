@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, NotReady, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import Known, is_migration
@@ -67,7 +67,8 @@ def backup_save(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         raise InvalidInput(f"{taken[0].part} has a restore point {name} already, of {tell.when(taken[0].at)}: choose another name")
     if check_mode or not parts:
         names = ", ".join(part.name for part in parts)
-        progress(f"Would save {names} as the restore point {name}" if parts else "No service has data to save")
+        planned = Foretold(f"Would save {names} as the restore point {name}")
+        progress(planned if parts else "No service has data to save")
         return Saved([], bool(parts))
     context.store.check_room()
     points = save.save(context, parts, name, params["quick"])
@@ -132,7 +133,7 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
         back = tell.command(_commands(swaps.context), "rollback")
         progress(f"{request.service} was released with a migration since then. If its version needs the newer tables, go back to the earlier one: {back}")
     if check_mode:
-        progress(f"Would {planned.action}")
+        progress(Foretold(f"Would {planned.action}"))
         return Prepared(planned.action)
     return Prepared(planned.action, bring.prepare(swaps, request, planned, params["damaged"]).name)
 

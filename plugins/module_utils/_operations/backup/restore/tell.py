@@ -9,6 +9,7 @@ from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import hints, table
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Span
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import moments
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import Fingerprint, Item, Kept, Part, Point, differences
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.restore.journal import DONE, SWAPPING, Swap
@@ -111,4 +112,5 @@ def _covering(parts: Sequence[Part]) -> list[str]:
 
 
 def resumed(action: str, check_mode: bool) -> str:
-    return f"An earlier run began to {action}; this run {'would finish' if check_mode else 'finishes'} that"
+    began = f"An earlier run began to {action}"
+    return Foretold(f"{began}; this run would finish that") if check_mode else f"{began}; this run finishes that"
