@@ -7,20 +7,24 @@ Both speak of the data as it is. So whatever replaces a service's data calls ``f
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import stored
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.applyset import PART_OF
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, JOB, Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import STATES, Known, Record
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migrated import STATES, Identities, Known, Record, identified
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migration_work import Identity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 
 FORMAT = stored.Format("record of migrations")
 _RELEASED = f"{labels.COMPONENT}=migration,{PART_OF}"
 _RECORD_OF = "slipway.platform/migrations-of"
 _KEY = "migrations"
+_IDENTITIES = "identities"
+"""A key of its own, which earlier releases of Slipway neither write nor misread."""
 
 
 def read(client: Client, namespace: str) -> list[Object]:
@@ -32,15 +36,26 @@ def records(client: Client, namespace: str) -> dict[str, Record]:
     return {service: _parse(each) for service, each in _stored(client, namespace).items()}
 
 
-def look(client: Client, namespace: str, again: Iterable[str] = ()) -> Known:
-    return Known(read(client, namespace), records(client, namespace), frozenset(again))
+def look(client: Client, namespace: str, again: Iterable[str] = (), released: Iterable[Object] = ()) -> Known:
+    """``released``: the manifests of stored revisions. They identify the migrations that an earlier Slipway ran."""
+    return with_records(client, namespace, Known(read(client, namespace), again=frozenset(again)), released)
+
+
+def with_records(client: Client, namespace: str, known: Known, released: Iterable[Object]) -> Known:
+    config_maps = _stored(client, namespace)
+    by_service = {service: _parse(config_map) for service, config_map in config_maps.items()}
+    noted = {key: identity for config_map in config_maps.values() for key, identity in _identities(config_map)}
+    return replace(known, stored=by_service, identities=identified(noted, released), noted=noted)
 
 
 def note(client: Client, namespace: str, known: Known, starting: Iterable[Object] = ()) -> None:
     """Store what the Jobs show, before one of them is deleted, and that the ``starting`` ones start."""
-    for service, record in known.starting(starting).items():
-        if record != known.stored.get(service):
-            client.apply(CONFIG_MAP, _manifest(namespace, service, record), force=True)
+    jobs = list(starting)
+    identities = identified(known.identities, jobs)
+    for service, record in known.starting(jobs).items():
+        own = {key: identities[key] for key, _ in record if identities.get(key, Identity()).work}
+        if record != known.stored.get(service) or not own.items() <= known.noted.items():
+            client.apply(CONFIG_MAP, _manifest(namespace, service, record, own), force=True)
 
 
 def clear_the_way(client: Client, namespace: str, known: Known) -> None:
@@ -81,7 +96,7 @@ def _name(service: str) -> str:
     return f"slipway.migrations.{service}"  # no object of a service has a dot in its name
 
 
-def _manifest(namespace: str, service: str, record: Record) -> Object:
+def _manifest(namespace: str, service: str, record: Record, identities: Identities) -> Object:
     metadata = {
         "name": _name(service),
         "namespace": namespace,
@@ -89,7 +104,17 @@ def _manifest(namespace: str, service: str, record: Record) -> Object:
         "annotations": {stored.ANNOTATION: str(FORMAT.version)},
     }
     text = "".join(f"{key} {state}\n" for key, state in record)
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {_KEY: text}}
+    lines = [f"{key} {identity.work} {identity.effect}".rstrip() for key, identity in identities.items()]
+    data = {_KEY: text, _IDENTITIES: "".join(f"{line}\n" for line in lines)}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}
+
+
+def _identities(config_map: Object) -> Iterator[tuple[str, Identity]]:
+    """A line that can't be read identifies nothing."""
+    for line in (config_map.get("data") or {}).get(_IDENTITIES, "").splitlines():
+        key, *digests = line.split(" ")
+        if len(digests) in (1, 2):
+            yield key, Identity(*digests)
 
 
 def _parse(found: Object) -> Record:

@@ -26,6 +26,8 @@ SECRET_VERSIONS = "slipway.platform/secret-versions"
 """Annotation of a pod template: ``name=version`` of each Secret that it reads, with commas between them."""
 MIGRATION_INPUTS = "slipway.platform/migration-inputs"
 """Annotation of the pod template of a migration that names its files: a digest of all that it depends on (migrations.py)."""
+MIGRATION_EFFECT = "slipway.platform/migration-effect"
+"""Annotation of such a migration's Job: the same without the other settings of its pod (migration_work.py)."""
 
 
 def service_of(manifest: Mapping[str, Any]) -> str:

@@ -24,6 +24,7 @@ class Request:
 
     ``change``: the share of a release in the set. Without it, the apply writes and awaits every object.
     Only a release keeps the record of migrations. ``again``: the services whose migration it must run.
+    ``released``: the Jobs of its stored revisions.
     """
 
     name: str
@@ -37,6 +38,7 @@ class Request:
     keep: frozenset[Key] = frozenset()  # members that stay although they left the set
     change: Change | None = None
     again: frozenset[str] = frozenset()
+    released: tuple[Object, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -105,7 +107,8 @@ def _absent(client: Client, namespaces: list[str]) -> frozenset[str]:
 def _migrated(client: Client, request: Request, members: Mapping[Key, Object]) -> Known:
     jobs = [live for key, live in members.items() if (key.kind, key.namespace) == ("Job", request.namespace)]
     matters = request.change and any(map(is_migration, (*request.manifests, *jobs)))
-    return Known(jobs, migrations.records(client, request.namespace) if matters else {}, request.again)
+    known = Known(jobs, again=request.again)
+    return migrations.with_records(client, request.namespace, known, request.released) if matters else known
 
 
 def _needless(manifest: Object, known: Known, request: Request) -> bool:

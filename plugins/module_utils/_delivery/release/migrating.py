@@ -31,7 +31,7 @@ def prepare(client: Client, request: plan.Request, command: str, progress: Progr
     jobs = sorted(filter(is_migration, request.manifests), key=service_of)
     if not jobs:
         return
-    known = migrations.look(client, request.namespace, request.again)
+    known = migrations.look(client, request.namespace, request.again, request.released)
     for job in jobs:
         service = service_of(job)
         if known.forces(job):

@@ -87,6 +87,7 @@ def release(client: Client, request: Request, progress: Progress, beside: Beside
     client.until = started + wanted.timeout
     history.refuse_secret_values(wanted.manifests)
     revisions = history.read(client, wanted.namespace, wanted.name)
+    wanted = replace(wanted, released=history.jobs(revisions))
     back = history.chosen(revisions, request.revision) if request.revision else None
     if back:
         provided.refuse_lacking(client, wanted.namespace, back, history.current(revisions), progress)

@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object, kind_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migration_work import identify
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout import sql
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.rollout.strategy import Strategy
@@ -25,9 +26,12 @@ _NEEDED = ("ConfigMap", "NetworkPolicy")
 
 
 def pending(old: Sequence[Object], new: Sequence[Object], service: str) -> Object | None:
-    """Return the Job of a service's migration, unless the old version has the same one, or one with the same inputs."""
-    known = {migrated.inputs_of(m) for m in old if service_of(m) == service} - {""}
-    return next((m for m in _added(old, new, service) if m["kind"] == "Job" and migrated.inputs_of(m) not in known), None)
+    """Return the Job of a service's migration, unless the old version has the same one, or one that stands for it."""
+    earlier_jobs = [m for m in old if m["kind"] == "Job" and service_of(m) == service]
+    for job in (m for m in _added(old, new, service) if m["kind"] == "Job"):
+        if not any(migrated.stands_for(earlier, job, identify(earlier)) for earlier in earlier_jobs):
+            return job
+    return None
 
 
 def coming(
@@ -39,7 +43,10 @@ def coming(
 ) -> Object | None:
     """Return the ``pending`` Job, unless the release leaves it out: an old tool can't even plan on a newer schema."""
     job = pending(old, new, service)
-    return None if job is None or migrations.look(client, request.namespace, request.again).leaves_out(job) else job
+    if job is None:
+        return None
+    known = migrations.look(client, request.namespace, request.again, request.released)
+    return None if known.leaves_out(job) else job
 
 
 def check(client: Client, request: plan.Request, old: Sequence[Object], strategy: Strategy, progress: Progress) -> None:

@@ -89,6 +89,8 @@ def _rollout(params: Mapping[str, Any], check: bool, progress: Progress) -> Resu
     wanted, only = request.apply, params.get("only") or []
     place = (client, wanted.namespace, wanted.name)
     revisions = history.read(*place)
+    wanted = replace(wanted, released=history.jobs(revisions))
+    request = replace(request, apply=wanted)
     left, begun = others.untouched(revisions, only), others.concerned(history.rollouts(revisions), only)
     if wanted.manifests:
         history.refuse_secret_values(wanted.manifests)
@@ -154,7 +156,8 @@ def _preview(client: Client, request: releases.Request, revisions: Sequence[Revi
     last: Sequence[Object] = history.standing(revisions, foreign)
     # A lost Job alone must not turn a promotion that is done into one that waits for approvals.
     if any(map(migrated.is_migration, manifests)) and parts.changed(last, manifests):
-        last = migrations.look(client, request.apply.namespace, request.apply.again).baseline(last, manifests)
+        known = migrations.look(client, request.apply.namespace, request.apply.again, request.apply.released)
+        last = known.baseline(last, manifests)
     return replace(_plain(done), begun=begun, warnings=[*done.warnings, *warnings], sent=_sent(last, manifests))
 
 

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_INPUTS, service_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migration_work import work_of
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_EFFECT, MIGRATION_INPUTS, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, disk, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest, digest
@@ -27,21 +28,24 @@ _ANY_IMAGE = Image(f"any@sha256:{'0' * 64}", "any")
 def job(context: Context, configurations: Mapping[str, Configuration]) -> Manifest | None:
     """Create the Job with image, variables, files and bindings of the main container, and with the migration's command.
 
-    Finished Jobs are immutable, so the name contains a hash of the specification: an unchanged migration does not run again, and a changed one is a
-    new Job, while the old one is pruned. Versions of Secrets are not part of the hash, because a rotated password needs no migration. Failed pods are
-    not restarted in place, so that their logs are kept.
+    Finished Jobs are immutable, so the name contains a hash of the specification. Versions of Secrets are not part of
+    the hash, because a rotated password needs no migration. Failed pods are not restarted in place, so that their logs
+    are kept. A release decides whether a new Job has to run (``_clients/k8s/migrated.py``).
 
-    If the migration names its files, the Job also has a digest of its inputs. A release leaves it out if a Job with that digest has completed.
+    If the migration names its files, the Job also has digests of its inputs and of its effect.
     """
     migration = context.workload.migration
     if migration is None:
         return None
     spec = _spec(context, migration, configurations[context.workload.main.name])
     files = context.image.migration if migration.files and context.image else ""
+    annotations = {_FILES: files} if files else {}
     if files and not unwatched(context):
-        spec["template"]["metadata"]["annotations"] = {MIGRATION_INPUTS: _inputs(context, migration, files)}
+        inputs, annotations[MIGRATION_EFFECT] = _inputs_and_effect(context, migration, files)
+        spec["template"]["metadata"]["annotations"] = {MIGRATION_INPUTS: inputs}
     name = f"{context.name[:_PREFIX].rstrip('-')}-migrate-{digest(spec)}"
-    return {"apiVersion": "batch/v1", "kind": "Job", "metadata": context.metadata(name, "migration", {_FILES: files} if files else None), "spec": spec}
+    metadata = context.metadata(name, "migration", annotations)
+    return {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
 
 
 def _spec(context: Context, migration: Migration, config: Configuration) -> Manifest:
@@ -61,15 +65,21 @@ def _spec(context: Context, migration: Migration, config: Configuration) -> Mani
     }
 
 
-def _inputs(context: Context, migration: Migration, files: str) -> str:
-    """Hash the Job with its files in the place of its image, and what its Secrets stand for. The value of a secret may be the address of more data."""
+def _inputs_and_effect(context: Context, migration: Migration, files: str) -> tuple[str, str]:
+    """Hash the Job with its files in the place of its image, and what its Secrets stand for.
+
+    The value of a secret may be the address of more data. The inputs cover the whole pod, and are part of the keys in
+    stored records. The effect covers only the parts that decide the work.
+    """
     general = replace(context, image=_ANY_IMAGE)
     spec = _spec(general, migration, configuration.of(general, context.workload.main))
     bound = [
         bound.version if resource.type == "secret" else [bound.backing.host, bound.backing.port, bound.backing.server, bound.database]
         for resource, bound in context.bound
     ]
-    return digest([migration.files, files, spec, bound], 32)
+    inputs = digest([migration.files, files, spec, bound], 32)
+    effect = digest([migration.files, files, work_of(spec["template"]["spec"]), bound], 32)
+    return inputs, effect
 
 
 def unwatched(context: Context) -> str:

@@ -230,6 +230,11 @@ def standing(revisions: Sequence[Revision], begun: Iterable[Revision] | None = N
     return manifests
 
 
+def jobs(revisions: Sequence[Revision]) -> tuple[Object, ...]:
+    """Return the Jobs of all revisions."""
+    return tuple(manifest for revision in revisions for manifest in revision.manifests if manifest["kind"] == "Job")
+
+
 def changes_to(revisions: Sequence[Revision], manifests: Sequence[Object], beside: Sequence[Revision]) -> frozenset[str]:
     """Return the parts that a release of these manifests changes, while the rollouts ``beside`` it go on.
 

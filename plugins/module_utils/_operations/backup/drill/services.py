@@ -119,7 +119,10 @@ def _migration(name: str, workload: Object, jobs: Sequence[Object], deployments:
     own.sort(key=lambda each: each["metadata"]["creationTimestamp"])
     if same := [each for each in own if _image(each) in images]:
         return dict(labels.template(same[-1])["spec"])
-    if not own or not migrated.inputs_of(own[0]) or _image(own[0]) in map(_image, deployments):  # the last: a new version in a rollout
+    if not own or _image(own[0]) in map(_image, deployments):  # the last: a new version in a rollout
+        return None
+    is_copied = _image(own[0]).rpartition("@")[2] == images[0].rpartition("@")[2]  # to another registry
+    if not (is_copied or migrated.inputs_of(own[0])):
         return None
     spec = labels.template(own[0])["spec"]
     return {**spec, "containers": [spec["containers"][0] | {"image": images[0]}]}  # its own image may have left the registry

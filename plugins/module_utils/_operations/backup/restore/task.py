@@ -184,7 +184,9 @@ def _known(context: BackupContext, params: Mapping[str, Any]) -> Known | None:
     store = Store.of(context.params["state"]) if any(map(is_migration, params["release"])) else None
     if not store or notes.read(store).plan:
         return None
-    return migrations.look(store.client, context.params["services_namespace"], params.get("migrate_again") or ())
+    namespace = context.params["services_namespace"]
+    released = history.jobs(history.read(store.client, namespace, namespace))
+    return migrations.look(store.client, namespace, params.get("migrate_again") or (), released)
 
 
 def _commands(context: BackupContext) -> Mapping[str, str]:

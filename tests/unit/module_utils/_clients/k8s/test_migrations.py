@@ -11,7 +11,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, NotReady
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migrations, plan
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrated, migration_work, migrations, plan
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.connect import connect
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import ensure
@@ -42,6 +42,7 @@ resources:
   session: {type: secret}
 """
 PLAIN = SCORE.replace(", files: [migrations]", "")
+MORE_MEMORY = {"resources": {"requests": {"memory": "768Mi"}, "limits": {"memory": "768Mi"}}}
 PARTS = parts.declared({"some": {"backups": [{"name": "hello-db", "kind": "postgres", "service": "hello", "resource": "db"}]}})
 TELEMETRY = {"endpoint": "http://otel:4318", "port": 4318, "namespace": "observability", "pod_labels": {"app": "otel"}}
 
@@ -94,7 +95,8 @@ class Cluster:
         """Return whether the plan has a new Job, and whether a point is set."""
         done = self.module("rollout", check_mode=True, definitions=manifests, migrate_again=list(again))
         planned = any(pair.new.get("kind") == "Job" for pair in sent.pairs(sent.identify(done["sent"])[0]))
-        return planned, bool(save.migrating(self.revisions, manifests, PARTS, migrations.look(self.client, "hello", again)))
+        known = migrations.look(self.client, "hello", again, history.jobs(self.revisions))
+        return planned, bool(save.migrating(self.revisions, manifests, PARTS, known))
 
     def module(self, module, **options):
         return actions.run(module, kubeconfig=str(self.api.kubeconfig(self.folder)), name="hello", namespace="hello", **options)
@@ -308,3 +310,101 @@ def test_it_runs_with_each_image_where_new_data_would_go_unnoticed(tmp_path):
 def test_wrong_files_are_refused(tmp_path, old, new, said):
     with pytest.raises(InvalidInput, match=said):
         rendered(tmp_path, text=SCORE.replace(old, new))
+
+
+def other_pod(dice):
+    """Return options of ``rendered`` that change the migration's pod, and not its work."""
+    memory = {"memory": f"{dice.randrange(300, 999)}Mi"}
+    choices = [
+        {"item": {"resources": {"requests": memory, "limits": memory}}},
+        {"settings": {"user": dice.randrange(2000, 3000)}},
+        {"settings": {"log_storage": f"{dice.randrange(200, 999)}Mi"}},
+        {"settings": {"pull_secret": f"pull-{dice.randrange(99)}"}},
+        {"telemetry": dice.choice([None, TELEMETRY | {"endpoint": "http://other:4318"}])},
+        {"edit": ("args: [migrate]", f"args: [migrate], timeoutSeconds: {dice.randrange(400, 999)}")},
+        {"edit": ("    migrate:", f"    writable: {{/cache{dice.randrange(99)}: 1Mi}}\n    migrate:")},
+    ]
+    return {key: value for choice in dice.sample(choices, dice.randrange(1, 4)) for key, value in choice.items()}
+
+
+def version(folder, number, text, edit=("", ""), **more):
+    return rendered(folder, number, ["one", "two", "three"][number - 1], text.replace(*edit), **more).definitions
+
+
+@pytest.mark.parametrize("text", [SCORE, PLAIN], ids=["files", "each image"])
+def test_only_image_command_variables_and_files_make_another_migration(tmp_path, text):
+    def identity(**more):
+        [found] = filter(migrated.is_migration, version(tmp_path, more.pop("number", 1), text, **more))
+        return found["metadata"]["name"], migration_work.identify(found)
+
+    name, usual = identity()
+    for seed in range(12):
+        other_name, same = identity(**other_pod(random.Random(seed)))
+        assert (other_name != name, same) == (True, usual), seed
+    changes = [
+        {"number": 2},
+        {"edit": ("[migrate]", "[upgrade]")},
+        {"item": {"variables": {"SCHEMA": "other"}}},
+        *({"edit": ("image: .,", f"image: ., files: {{/etc/a: {{content: {content}}}}},")} for content in "ab"),
+        {"edit": ("image: .,", 'image: ., variables: {KEY: "${resources.session.value}"},')},
+    ]
+    assert len({usual.work, *(identity(**change)[1].work for change in changes)}) == len(changes) + 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("text", [SCORE, PLAIN], ids=["files", "each image"])
+@pytest.mark.parametrize("seed", range(3))
+def test_other_settings_of_the_pod_never_run_a_migration(api, tmp_path, text, seed):
+    cluster, dice = Cluster(api, tmp_path), random.Random(seed)
+    completed, last = [], None  # the versions whose migration the data has, and the one whose Job is there
+    events = [("release", 1), ("release", 1), ("release", 2), ("rollback", 0), ("release", 1)]
+    events += [(event, dice.randrange(1, 4)) for event in dice.sample(["release"] * 7 + ["rollback", "force"], 9)]
+    for step, (event, number) in enumerate(events):
+        if event == "rollback":
+            cluster.release(revision=str(min(each.number for each in cluster.revisions)))
+            last = last if migrations.read(cluster.client, "hello") else None
+            continue
+        manifests, again = version(tmp_path, number, text, **other_pod(dice)), ["hello"] * (event == "force")
+        needed = bool(again) or not (number == last or number in completed[:-1])
+        _, sets_point = cluster.foretold(manifests, again)
+        assert (sets_point, cluster.release(manifests, again=again)) == (needed and step > 0, needed), step
+        if needed:
+            completed = completed[: completed.index(number) + 1] if number in completed else [*completed, number]
+        last = number if needed or number == last else None
+        assert (cluster.release(manifests), cluster.done.changed) == (False, False)
+
+
+def test_a_migration_that_failed_runs_with_more_memory(cluster, tmp_path):
+    cluster.broken = True
+    assert cluster.release(version(tmp_path, 2, SCORE))
+    cluster.broken = False
+    assert cluster.release(version(tmp_path, 2, SCORE, item=MORE_MEMORY))
+
+
+def test_a_new_secret_runs_the_newest_migration_with_files_and_no_old_one(cluster, tmp_path):
+    def with_secret(number, value):
+        return version(tmp_path, number, SCORE, secrets=[score.DELIVERED[0] | {"version": value}])
+
+    assert [cluster.release(with_secret(*each)) for each in ((1, "a"), (2, "a"), (1, "b"))] == [True, True, False]
+    assert cluster.left_out()
+
+
+@pytest.mark.parametrize(("name", "text"), [("files", SCORE), ("plain", PLAIN)], ids=["files", "each image"])
+def test_a_record_without_identities_gets_them_from_the_history(api, tmp_path, name, text):
+    stored.cluster(api, f"rolled-back-{name}-1.json")  # versions 1 and 2, and back to 1
+    cluster, manifests = Cluster(api, tmp_path), version(tmp_path, 1, text, item=MORE_MEMORY)
+    record = migrations.records(cluster.client, "hello")
+    assert cluster.foretold(manifests) == (False, False)
+    assert (cluster.release(manifests), cluster.left_out()) == (False, True)
+    assert migrations.records(cluster.client, "hello") == record
+    [job_of_new_pod] = filter(migrated.is_migration, manifests)
+    assert migrations.look(cluster.client, "hello").superseded(job_of_new_pod), "also after the history has moved on"
+    assert cluster.release(version(tmp_path, 3, text))
+
+
+@pytest.mark.parametrize(("name", "text"), [("files", SCORE), ("plain", PLAIN)], ids=["files", "each image"])
+def test_a_record_without_identities_or_history_knows_the_same_job(api, tmp_path, name, text):
+    path = "/api/v1/namespaces/hello/configmaps/slipway.migrations.hello"
+    api.objects[path] = stored.read(f"rolled-back-{name}-1.json")[path]
+    [first] = filter(migrated.is_migration, version(tmp_path, 1, text))
+    assert migrations.look(Cluster(api, tmp_path).client, "hello").superseded(first)
