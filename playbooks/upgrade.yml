@@ -1,6 +1,7 @@
 ---
 # ansible-playbook slipway.platform.upgrade -i local [--check --diff] [-e commit=HASH]
 #   -e owner=acme -e repository=shop [-e owner_id=123 -e repository_id=456]   the repository that the roles trust
+#   -e downgrade=true   go back to the installed Slipway if the project has a newer one
 # Replaces the project's outdated pipelines, scripts, policies and pins with those of the installed Slipway.
 - name: Upgrade the generated files and the pins
   hosts: all
@@ -15,6 +16,7 @@
     - name: Ensure the generated files and the pins
       slipway.platform.project:
         upgrade: true
+        downgrade: "{{ downgrade | default(false) }}"
         path: "{{ slipway_project_dir }}"
         commit: "{{ commit | default('') | string }}"
         owner: "{{ owner | default('') | string }}"

@@ -13,8 +13,9 @@ description:
   - Writes inventories for the environments local, dev, stage and prod, the settings of Ansible and git, a first service, and pipelines for GitLab and GitHub.
   - Writes the trust policies and the permissions of the pipeline's IAM roles to C(inventories/iam). They are untried on AWS. For each of O(owner),
     O(repository), O(owner_id) and O(repository_id) that is empty, the trust policies have a placeholder that matches nobody.
-  - Without O(upgrade), never changes or replaces a file that exists. If the folder has an C(ansible.cfg), the project
-    is complete and nothing is written, so files that you deleted stay deleted.
+  - Without O(upgrade), changes no file that exists, except its own C(slipway.lock).
+    If the folder has an C(ansible.cfg), the project is complete and nothing is written,
+    so files that you deleted stay deleted.
   - This is an action plugin. It runs on the controller.
 options:
   path:
@@ -59,7 +60,13 @@ options:
     type: str
     default: ""
   upgrade:
-    description: Replace the outdated pipelines, scripts, policies and pins of the project, if git has the old ones.
+    description:
+      - Renew the outdated pipelines, scripts, policies and pins that Slipway wrote, if git has the old ones.
+      - Your own lines stay, or are named in RV(steps). It fails if the project has a newer Slipway.
+    type: bool
+    default: false
+  downgrade:
+    description: With O(upgrade), take the files and pins of the installed Slipway even if the project has newer ones.
     type: bool
     default: false
 extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]

@@ -226,6 +226,7 @@ _ONE_OFF = {
 }
 _WATCH = {
     "no-sync": Option("", "make a release of every change; options of ansible-playbook may then follow after --"),
+    "migrate": Option("", "run a changed migration without asking first"),
     "tools": _ONE_OFF["tools"],
 }
 _LOGS = {
@@ -263,6 +264,11 @@ _REPOSITORY = {
     "owner-id": Option("NUMBER", "GitHub's number of the owner"),
     "repository-id": Option("NUMBER", "GitHub's number of the repository"),
     **_RUN,
+}
+_UPGRADE = {
+    "commit": Option("HASH", "the commit or release tag of the installed Slipway"),
+    "downgrade": Option("", "go back to the installed Slipway if the project has a newer one"),
+    **_REPOSITORY,
 }
 SECRET = {"list": "[SERVICE]", "set": "[SERVICE] NAME", "unset": "[SERVICE] NAME", "import": "[SERVICE]"}
 """The words after ``secret``."""
@@ -413,7 +419,7 @@ GROUPS: Mapping[str, Mapping[str, Verb]] = {
         "upgrade": Verb(
             "",
             "replace the project's outdated pipelines, scripts, policies and pins",
-            {"commit": Option("HASH", "the commit or release tag of the installed Slipway"), **_REPOSITORY},
+            _UPGRADE,
             ["upgrade --check --diff", "upgrade --commit v0.1.0"],
             [Play("upgrade")],
             most=0,

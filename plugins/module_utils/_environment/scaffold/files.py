@@ -71,7 +71,7 @@ def is_of_aws(file: File) -> bool:
     first, _, rest = file.path.partition("/")
     if first == "inventories":
         return rest.partition("/")[0] not in ("local", "none.yml")
-    return first in (*ON_AWS, ".github", ".gitlab-ci.yml", "scripts", "slipway.lock")
+    return first in (*ON_AWS, ".github", ".gitlab-ci.yml", "scripts")
 
 
 def small(found: Sequence[File]) -> list[File]:

@@ -15,7 +15,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import file
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import aws, jobs, names, pins, reservation, trust, upgrade
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import (
+    aws,
+    direction,
+    generated,
+    jobs,
+    lock,
+    names,
+    pins,
+    reservation,
+    trust,
+    upgrade,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import LAST, File, files, small
 
 _MADE = {
@@ -59,13 +70,16 @@ def _created(folder: Path, params: dict[str, Any], check_mode: bool, progress: P
     repository = trust.read(params)
     name = names.check(params["service"] or folder.name, bool(params["service"]))
     pin = pins.commit(started.collection, params.get("commit", ""))
-    wanted = _chosen(_whole(files(started.collection, name), repository, pin), kind, folder, params)
+    template = files(started.collection, name)
+    wanted = _chosen(_whole(template, repository, pin), kind, folder, params)
     if blocked := next(_blocked(folder, wanted), None):
         raise InvalidInput(f"{blocked} is a file, and the project needs a folder there: rename it, or choose another path", path=str(blocked))
     if kind != "aws":
         wanted = reservation.filled(wanted, name, reservation.choose(folder, reserve=not check_mode))
     missing = [file for file in wanted if not os.path.lexists(folder / file.path)]
     kept = [file.path for file in wanted if file not in missing and not _same(folder / file.path, file)]
+    locked = _locked(folder, template, [file.path for file in wanted if file.path not in kept], started.collection)
+    missing = [locked, *missing] if locked.text != lock.text_of(folder / locked.path) else missing
     if not check_mode:
         write(folder, missing)
     made = _MADE[kind].format(name)
@@ -77,30 +91,44 @@ def _created(folder: Path, params: dict[str, Any], check_mode: bool, progress: P
 
 def _whole(template: list[File], repository: Mapping[str, Any], pin: str) -> list[File]:
     pinned = (pins.with_commit(each, pin) for each in template)
-    return [*jobs.policies(jobs.Origin(**repository)), upgrade.lock(template), *pinned]
+    return [*jobs.policies(jobs.Origin(**repository)), *pinned]
+
+
+def _locked(folder: Path, template: list[File], written: Sequence[str], collection: Path) -> File:
+    """Return the project's lock with the files that this run writes. Those of the team don't get into it."""
+    locked, current = lock.read(folder), generated.entries(template)
+    if not (folder / LAST).exists():
+        locked = replace(locked, version=direction.version_of(collection), edition=generated.edition(current))
+    added = {path: current[path] for path in written if path in current}
+    return replace(locked, entries={**locked.entries, **added}).file()
 
 
 def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: Progress, collection: Path) -> Result:
-    given: Mapping[str, Any] = trust.read(params)
+    repository, template = trust.read(params), files(collection, "hello")
     pin = pins.commit(collection, params.get("commit", ""))
-    origin = replace(trust.found_in(folder, upgrade.written_branch(folder)), **given)
-    planned = upgrade.plan(folder, files(collection, "hello"), origin, pin, bool(given))
+    edition = generated.edition(generated.entries(template))
+    installed = direction.Installed(collection, direction.version_of(collection), edition, pin)
+    planned = upgrade.plan(folder, upgrade.Request(template, installed, repository, bool(params.get("downgrade"))))
     steps = list(upgrade.steps(folder, planned, pin))
     if not check_mode:
         upgrade.refuse_loss(folder, planned)
-        write(folder, planned.written)
+        # The new policies take their accounts from the obsolete ones, and the lock says that all is done.
+        write(folder, [file for file in planned.written if file.path != lock.PATH])
         for path in planned.removed:
             (folder / path).unlink()
+        write(folder, [file for file in planned.written if file.path == lock.PATH])
     after = {each.path: each.text for each in planned.written}
     for path, text in planned.before.items():
         progress(f"{path}: {'obsolete' if path not in after else 'outdated' if text else 'missing'}")
+    for line in upgrade.notes(planned):
+        progress(line)
     counted = f"{len(planned.before)} files"
     done = Foretold(f"{counted} would be upgraded") if check_mode else f"{counted} are upgraded"
     progress(done if planned.before else "all generated files and pins are current")
     for line in (*(() if pin else pins.UNKNOWN), *(["Next:"] if steps else []), *(f"  {each}" for each in steps)):
         progress(line)
     shown = [diff(File(path, after.get(path, ""))) | {"before": text} for path, text in planned.before.items()]
-    return Result(str(folder), list(planned.before), [], shown, steps)
+    return Result(str(folder), list(planned.before), planned.foreign, shown, steps)
 
 
 def _chosen(whole: list[File], kind: str, folder: Path, params: Mapping[str, Any]) -> list[File]:

@@ -2,108 +2,191 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find the files of a project that an earlier Slipway wrote, and the steps that their new texts need.
 
-The project's ``slipway.lock`` has a hash of each file as Slipway makes it. So a file that the user has changed or
-deleted stays as it is until Slipway's own text changes. Inventories and services belong to the user.
+Only a file that Slipway wrote is renewed, and only if Slipway's text of it has changed. A deleted file stays deleted.
+Inventories and services belong to the user.
 """
 
 from __future__ import annotations
 
-import hashlib
 import os
 import re
-from collections.abc import Container, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, pins, reservation, trust
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import direction, generated, jobs, lock, pins, reservation, trust
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.direction import Installed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import DOCUMENTATION, GUESTS, LAST, ON_AWS, File
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.generated import IAM, PINS, SCRIPTS, VAULT, Authorship
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.lock import Entry, Lock, text_of
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import Lost, Marks
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
 
-LOCK = "slipway.lock"
-_IAM, _VAULT = "inventories/iam/", "inventories/vault/"
-# The beginning of a generated file's path, and the path that shows that a project uses such files.
-_USED = {
-    "slipway": LAST,
-    ".gitattributes": LAST,
-    "scripts/": "scripts/deliver",
-    ".github/": jobs.WORKFLOW,
-    ".gitlab-ci.yml": ".gitlab-ci.yml",
-    _IAM: "scripts/deliver",
-    _VAULT: "scripts/deliver",
-}
 _PLAYBOOKS, _SCENARIO = ("site.yml", "promote.yml", "certificates.yml"), "molecule/default/"
-_MAIN = jobs.Origin().branch
-_OBSOLETE = (f"{_IAM}nonprod/trust-github.json", f"{_IAM}nonprod/trust-gitlab.json")
+_OBSOLETE = (f"{IAM}nonprod/trust-github.json", f"{IAM}nonprod/trust-gitlab.json")
+_SECRET = re.compile(
+    r"""://[^/\s]+@|[\w+-]{32}|(?:passw|secret|token|credential|_key|apikey|bearer)\w*["']?(?:\s*[:=](?!=)|\s+\S)""",
+    re.IGNORECASE,
+)
 _STEPS = {
     pins.PACKAGES: f"pip install --requirement {pins.PACKAGES}",
     pins.COLLECTIONS: f"ansible-galaxy collection install --force --requirements-file {pins.COLLECTIONS}",
-    _IAM: f"before you merge, create or update the roles on AWS: {DOCUMENTATION}/start/upgrade.md#upgrade-the-pipelines-roles",
-    _VAULT: f"if you use Vault, write its roles again: {DOCUMENTATION}/environments/secret-stores.md#log-in",
+    IAM: f"before you merge, create or update the roles on AWS: {DOCUMENTATION}/start/upgrade.md#upgrade-the-pipelines-roles",
+    VAULT: f"if you use Vault, write its roles again: {DOCUMENTATION}/environments/secret-stores.md#log-in",
     ".gitlab-ci.yml": f"on GitLab, let those who tag set variables: {DOCUMENTATION}/deliver/pipelines.md#tags-are-data",
 }
 
 
 @dataclass(frozen=True)
+class Request:
+    """``repository``: the options that name it; the trust policies are then written in any case."""
+
+    template: Sequence[File]
+    installed: Installed
+    repository: Mapping[str, Any]
+    downgrade: bool
+
+
+@dataclass
 class Plan:
     """``before``: the text of each file that is written or removed; "" for a new one.
 
-    ``left_behind``: the user's own policies and roles that trust another branch.
+    ``left_behind``: the user's own policies and roles that trust another branch. ``foreign``: files of the team in the
+    place of Slipway's. ``merged``: files that keep changes of the team. ``lost``: the team's lines that a file loses.
     """
 
-    written: list[File]
-    removed: list[str]
-    before: dict[str, str]
-    left_behind: list[str]
+    written: list[File] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
+    before: dict[str, str] = field(default_factory=dict)
+    left_behind: list[str] = field(default_factory=list)
+    foreign: list[str] = field(default_factory=list)
+    merged: list[str] = field(default_factory=list)
+    lost: dict[str, Sequence[Lost]] = field(default_factory=dict)
+    differing: list[pins.Differing] = field(default_factory=list)
 
 
-def lock(template: Sequence[File], branch: str = _MAIN) -> File:
-    """Return the lock for the files of a project. It names the branch, so that a change of it can be told."""
-    generated = [each for each in (*template, *jobs.policies(jobs.Origin())) if each.path.startswith(tuple(_USED))]
-    lines = sorted(f"{each.path} {hashlib.sha256(each.text.encode()).hexdigest()[:16]}\n" for each in generated)
-    lines += [f"branch {branch}\n"] if branch != _MAIN else []
-    return File(LOCK, "".join(["# ./slipway local upgrade knows outdated files by these hashes.\n", *lines]))
-
-
-def written_branch(folder: Path) -> str:
-    """Return the branch that the generated files had when Slipway last wrote them."""
-    found = re.search(r"^branch ([\w./-]+)$", _text(folder / LOCK), re.MULTILINE)
-    return found[1] if found else _MAIN
-
-
-def plan(folder: Path, template: Sequence[File], origin: jobs.Origin, pin: str, renamed: bool) -> Plan:
-    """``renamed``: options name the repository, so the trust policies are written in any case."""
+def plan(folder: Path, request: Request) -> Plan:
     if not (folder / LAST).exists():
         raise InvalidInput(f"{folder} has no {LAST}, so it is no project: run ./slipway local upgrade in yours")
     if (folder / "galaxy.yml").exists():
         raise InvalidInput(f"{folder} is a collection, not a project: upgrade a checkout of Slipway with git pull")
-    new_lock, old_lock = lock(template, origin.branch), _text(folder / LOCK).splitlines()
-    current, known = _paths({*new_lock.text.splitlines()} & {*old_lock}), _paths(old_lock)
-    policies = list(jobs.policies(origin))
-    current -= {each.path for each in policies if renamed}
-    current -= _left_behind(folder, current, origin.branch)
-    wanted = [
-        replace(each, text=each.text.replace("branches: [main]", f"branches: [{origin.branch}]"))
-        for each in (*template, *policies)
-        if _is_used(folder, each.path) and each.path not in current
-        if each.path not in known or os.path.lexists(folder / each.path)
-    ]
-    wanted += _missing_starters(folder, template)
-    wanted += [*_pinned(folder, template, pin), *([new_lock] if _is_used(folder, "scripts/") else [])]
-    written = [each for each in wanted if each.text != _text(folder / each.path)]
-    removed = [path for path in _OBSOLETE if (folder / path).exists()]
-    before = {path: _text(folder / path) for path in (*(each.path for each in written), *removed)}
-    return Plan(written, removed, before, _of_other_branches(folder, before, origin.branch))
+    locked, installed = lock.read(folder), request.installed
+    present = trust.found_in(folder, locked.branch)
+    origin = replace(present, **request.repository)
+    origins = (origin, present, replace(present, branch=locked.branch))
+    current = generated.entries(request.template)
+    authorship = Authorship(folder, locked, current, lock.earlier(installed.collection), origins)
+    former = _checked_direction(authorship, request)
+    planned = Plan()
+    entries = _plan_generated(planned, authorship, request, origin) | _plan_pins(planned, authorship, request)
+    planned.written += _missing_starters(folder, request.template)
+    planned.written.append(Lock(entries, origin.branch, installed.version, installed.edition, former).file())
+    planned.written = [file for file in planned.written if file.text != text_of(folder / file.path)]
+    paths = (*(file.path for file in planned.written), *planned.removed)
+    planned.before = {path: text_of(folder / path) for path in paths}
+    planned.left_behind = _of_other_branches(folder, planned.before, origin.branch)
+    return planned
+
+
+def _checked_direction(authorship: Authorship, request: Request) -> tuple[str, ...]:
+    """Refuse to go back unasked. Return the editions and commits that the project has left afterwards."""
+    folder, locked = authorship.folder, authorship.locked
+    direction.refuse_other_pin(request.installed)
+    if request.downgrade:
+        return ()
+    pinned = pins.of_slipway(text_of(folder / pins.COLLECTIONS)) if _has_pins(authorship, pins.COLLECTIONS) else ""
+    tested = next(file.text for file in request.template if file.path == pins.PACKAGES)
+    written = locked.entries.get(pins.PACKAGES, Entry("")).marks
+    lowered = pins.lowered(text_of(folder / pins.PACKAGES), tested, written)
+    direction.refuse_going_back(request.installed, locked, pinned, lowered)
+    return direction.former(request.installed, locked, pinned)
+
+
+def _plan_generated(planned: Plan, authorship: Authorship, request: Request, origin: jobs.Origin) -> dict[str, Entry]:
+    """Add the pipelines, scripts and policies. Return the entries of those that are Slipway's afterwards."""
+    folder, locked = authorship.folder, authorship.locked
+    files = [file for file in (*request.template, *jobs.policies(origin)) if generated.is_generated(file.path)]
+    bases = _bases(authorship, [*(file.path for file in files), *_OBSOLETE])
+    stale = _left_behind(folder, bases, {lock.MAIN, locked.branch} - {origin.branch})
+    stale |= set(filter(generated.is_trust, bases)) if request.repository else set()
+    entries = {}
+    for sample in files:
+        file = replace(sample, text=sample.text.replace("branches: [main]", f"branches: [{origin.branch}]"))
+        path, entry = file.path, locked.entries.get(file.path, Entry(""))
+        is_current = entry.digest == authorship.current[path].digest and path not in stale
+        exists, is_listed = os.path.lexists(folder / path), path in locked.entries
+        if not (path in bases or is_listed or _is_used(path, bases)):
+            continue
+        # The team's text in the place of a current file needs no word until Slipway's text changes.
+        if exists and path not in bases and not (is_current and entry.marks):
+            planned.foreign.append(path)
+            continue
+        if path in bases and not is_current:
+            planned.written.append(_renewed(planned, authorship, file, bases[path]))
+        if not exists and not is_listed:
+            planned.written.append(file)
+        entries[path] = authorship.current[path]
+    for path in (path for path in _OBSOLETE if path in bases):
+        planned.removed.append(path)
+        _renewed(planned, authorship, File(path, ""), bases[path])
+    return entries
+
+
+def _bases(authorship: Authorship, paths: Sequence[str]) -> dict[str, Marks]:
+    """Return the files of the project that Slipway wrote, each with the text from which it comes."""
+    bases = {path: base for path in paths if (base := authorship.base(path)) is not None}
+    # Teams fill in the trust policies, and tools lay them out anew.
+    locked = authorship.locked
+    for path in filter(generated.is_trust, paths):
+        is_listed = path in locked.entries or (not locked.has_marks and _has_pipelines(bases))
+        if is_listed and (authorship.folder / path).is_file():
+            bases.setdefault(path, ())
+    return bases
+
+
+def _renewed(planned: Plan, authorship: Authorship, file: File, base: Marks) -> File:
+    merged = authorship.renewed(file, base)
+    if merged.lost:
+        planned.lost[file.path] = merged.lost
+    if merged.text != file.text:
+        planned.merged.append(file.path)
+    return replace(file, text=merged.text)
+
+
+def _plan_pins(planned: Plan, authorship: Authorship, request: Request) -> dict[str, Entry]:
+    """Add the files with versions. Return the entries of those that are Slipway's."""
+    entries, pin = {}, request.installed.pin
+    for file in (file for file in request.template if file.path in PINS):
+        own = text_of(authorship.folder / file.path)
+        if not _has_pins(authorship, file.path):
+            planned.foreign += [file.path] if own else []
+            continue
+        written = authorship.known_marks(file.path)
+        if file.path == pins.PACKAGES:
+            pinned = pins.packages(own, file.text, written, request.downgrade)
+        else:
+            pinned = pins.collections(own, pins.with_commit(file, pin).text, pin, written, request.downgrade)
+        planned.written.append(replace(file, text=pinned.text))
+        planned.lost |= {file.path: pinned.lost} if pinned.lost else {}
+        planned.differing += pinned.differing
+        entries[file.path] = authorship.current[file.path]
+    return entries
+
+
+def _has_pins(authorship: Authorship, path: str) -> bool:
+    """Tell whether a list of requirements is Slipway's. That of an application may have the same name."""
+    text = text_of(authorship.folder / path).lower()
+    is_marked = "slipway" in text or (not authorship.locked.has_marks and "ansible-core==" in text)
+    return bool(text) and (path in authorship.locked.entries or is_marked)
 
 
 def refuse_loss(folder: Path, planned: Plan) -> None:
-    """Raise ``Conflict`` unless git can bring back each text that would be replaced. Pins lose only comments."""
-    after = {each.path: each.text for each in planned.written if each.path in (pins.COLLECTIONS, pins.PACKAGES)}
-    comments = {path: re.findall(r"(?<!\S)#.*", planned.before[path]) for path in after}
-    merged = (LOCK, *(path for path, text in after.items() if all(each in text for each in comments[path])))
-    replaced = [path for path, text in planned.before.items() if text and path not in merged]
+    """Raise ``Conflict`` unless git can bring back each text that would be replaced, or that of lost pins."""
+    harmless = (lock.PATH, *(path for path in PINS if path not in planned.lost))
+    replaced = [path for path, text in planned.before.items() if text and path not in harmless]
     top = source.repository(folder) if replaced else None
     changed = {top / each for each in source.uncommitted(folder)} if top else set()
     tracked = source.tracked(folder) if top else ()
@@ -113,18 +196,20 @@ def refuse_loss(folder: Path, planned: Plan) -> None:
 
 def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     """Yield the steps that are left to people."""
-    if planned.before:
-        yield "git diff: put back your own changes to these files"
+    for path, lines in planned.lost.items():
+        yield from (f"{path}: {_put_back(line)}" for line in lines)
+    if merged := [path for path in planned.merged if path in planned.before]:
+        yield f"git diff: check that your changes still fit into {', '.join(merged)}"
     if pins.COLLECTIONS in planned.before and not pin:
         yield f"write the installed Slipway's commit into {pins.COLLECTIONS}, or the next steps replace it"
     if planned.left_behind:
         yield f"write your default branch into {printable(', '.join(planned.left_behind))}, which trust another one"
     others = _unknown_to_pipelines(folder)
-    if others and any(path.startswith((_IAM, "scripts/")) for path in planned.before):
+    if others and any(path.startswith((IAM, "scripts/")) for path in planned.before):
         yield f"the new files know only {', '.join(ON_AWS)}: adapt pipelines, scripts and trust policies for {others}"
     yield from (step for begin, step in _STEPS.items() if any(path.startswith(begin) for path in planned.before))
     for name in ON_AWS if (folder / "scripts/deliver").exists() else ():
-        settings = "".join(map(_text, sorted(folder.glob(f"inventories/{name}/group_vars/*.yml"))))
+        settings = "".join(map(text_of, sorted(folder.glob(f"inventories/{name}/group_vars/*.yml"))))
         if "role/slipway-deliver" in settings and f"role/slipway-deliver-{name}" not in settings:
             yield f"add the role slipway-deliver-{name} to eks_access of {name} as an admin, and deploy that first"
         if "cluster_provider: eks" in settings and "eks_addon_upgrades" not in settings:
@@ -134,9 +219,28 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
         yield "run ./slipway ENVIRONMENT deploy --check"
 
 
+def notes(planned: Plan) -> Iterator[str]:
+    """Yield a line about each file and requirement of the team that stays in the place of Slipway's."""
+    for path in planned.foreign:
+        yield f"{path}: stays as it is, since Slipway did not write it"
+    for own in planned.differing:
+        yield f"your {_quoted(own.requirement)} stays; Slipway is tested with {own.tested}"
+
+
+def _put_back(line: Lost) -> str:
+    if line.text is None:
+        return f"you had removed lines before line {line.number}; remove their new text if you don't need it"
+    return f"put back your line {line.number} if you still need it: {_quoted(line.text)}"
+
+
+def _quoted(line: str) -> str:
+    """A line of the team may have a credential."""
+    return "(not shown)" if _SECRET.search(line) else f"`{printable(line.strip())}`"
+
+
 def _missing_starters(folder: Path, template: Sequence[File]) -> Iterator[File]:
     """Yield the playbooks and the scenario that the project lacks. Once there, they belong to the user."""
-    inventory = _text(folder / reservation.INVENTORY)
+    inventory = text_of(folder / reservation.INVENTORY)
     has_own_scenario = os.path.lexists(folder / _SCENARIO / "molecule.yml")
     for file in template:
         is_of_scenario = file.path.startswith(_SCENARIO) or file.path == "requirements-test.txt"
@@ -145,38 +249,27 @@ def _missing_starters(folder: Path, template: Sequence[File]) -> Iterator[File]:
             yield reservation.beside_local(file, inventory)
 
 
-def _paths(lines: Iterable[str]) -> set[str]:
-    return {line.split(" ")[0] for line in lines}
-
-
 def _of_other_branches(folder: Path, written: Container[str], branch: str) -> list[str]:
-    roles = (str(path.relative_to(folder)) for top in (_IAM, _VAULT) for path in sorted((folder / top).rglob("*.json")))
-    return [path for path in roles if path not in written and trust.branches(_text(folder / path)) - {branch}]
+    roles = (str(path.relative_to(folder)) for top in (IAM, VAULT) for path in sorted((folder / top).rglob("*.json")))
+    return [path for path in roles if path not in written and trust.branches(text_of(folder / path)) - {branch}]
 
 
-def _left_behind(folder: Path, paths: Iterable[str], branch: str) -> set[str]:
+def _left_behind(folder: Path, paths: Iterable[str], former: set[str]) -> set[str]:
     """A file that still trusts a former branch would let in whoever creates it again."""
-    former = {_MAIN, written_branch(folder)} - {branch}
-    return {path for path in paths if former & trust.branches(_text(folder / path))}
+    return {path for path in paths if former & trust.branches(text_of(folder / path))}
 
 
 def _unknown_to_pipelines(folder: Path) -> str:
-    names = {path.parent.name for path in (*folder.glob("inventories/*/hosts*"), *folder.glob(f"{_IAM}*/trust-*"))}
+    names = {path.parent.name for path in (*folder.glob("inventories/*/hosts*"), *folder.glob(f"{IAM}*/trust-*"))}
     return printable(", ".join(sorted(names - {*ON_AWS, *GUESTS, "local", "nonprod"})))
 
 
-def _pinned(folder: Path, template: Sequence[File], pin: str) -> Iterator[File]:
-    for each in template:
-        own = _text(folder / each.path) if each.path in (pins.COLLECTIONS, pins.PACKAGES) else ""
-        if own and each.path == pins.PACKAGES:
-            yield replace(each, text=pins.packages(own, each.text))
-        elif own:
-            yield replace(each, text=pins.collections(own, pins.with_commit(each, pin).text, pin))
+def _has_pipelines(written: Iterable[str]) -> bool:
+    return any(path.startswith((SCRIPTS, IAM)) for path in written)
 
 
-def _is_used(folder: Path, path: str) -> bool:
-    return any(path.startswith(begin) and (folder / sign).exists() for begin, sign in _USED.items())
-
-
-def _text(path: Path) -> str:
-    return read_file(path, KEPT).decode(errors="replace").replace("\r\n", "\n") if path.is_file() else ""
+def _is_used(path: str, written: Mapping[str, Marks]) -> bool:
+    """Tell whether a project uses files of this kind. ``written``: those that it has from Slipway."""
+    if path.startswith(".github/"):
+        return jobs.WORKFLOW in written
+    return path in generated.EVERYWHERE or (path != ".gitlab-ci.yml" and _has_pipelines(written))

@@ -197,6 +197,11 @@ def head(path: Path) -> str:
     return _git(path, "rev-parse", "HEAD").strip() if _answers(path, "rev-parse", "--verify", "HEAD") else ""
 
 
+def descends_from(path: Path, commit: str) -> bool:
+    """Tell whether a commit is checked out, or is known to be in the history of the one that is."""
+    return _answers(path, "merge-base", "--is-ancestor", commit, "HEAD")
+
+
 def tags(path: Path) -> dict[str, str]:
     """Return the commit of each tag."""
     listed = _git(path, "for-each-ref", "--format=%(refname:strip=2) %(objectname) %(*objectname)", "refs/tags")

@@ -13,12 +13,11 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.task import project
+from support import projects, stored
+from support.projects import PIN, REPOSITORY, commit, content
 from support.tree import CHECKOUT, load_yaml
 
-PIN = "a1" * 20
-REPOSITORY = {"owner": "acme", "repository": "shop", "owner_id": "12", "repository_id": "34"}
+OTHER = "b2" * 20
 
 
 @pytest.fixture(autouse=True)
@@ -26,19 +25,14 @@ def _own_reservations(tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path / "data"))
 
 
-def run(folder, check=False, told=None, collection=CHECKOUT, **more):
-    params = {"path": folder.name, "service": "", **more}
-    return project(params, check, (told if told is not None else []).append, Started(folder.parent, collection, ()))
+@pytest.fixture(scope="module")
+def installed(tmp_path_factory):
+    return projects.install(tmp_path_factory.mktemp("installed"))
 
 
-def commit(folder):
-    for words in (["init"], ["add", "."], ["-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-m", "x"]):
-        subprocess.run(["git", *words], cwd=folder, check=True, capture_output=True)
-
-
-def content(folder):
-    paths = (path for path in folder.rglob("*") if path.is_file() and ".git" not in path.parts)
-    return {path.relative_to(folder).as_posix(): path.read_text() for path in paths}
+@pytest.fixture
+def run(installed):
+    return lambda folder, collection=installed, **more: projects.run(folder, collection, **more)
 
 
 def pinned(folder):
@@ -46,7 +40,7 @@ def pinned(folder):
 
 
 @pytest.fixture
-def shop(tmp_path):
+def shop(run, tmp_path):
     run(tmp_path / "shop", commit=PIN, **REPOSITORY)
     return tmp_path / "shop"
 
@@ -68,8 +62,8 @@ def earlier(shop):
     own = [{"name": "https://git.acme.org/slipway.git", "type": "git", "version": "main"}]
     own += [{"name": "a.b", "version": "1"}]
     texts = {
-        "scripts/deliver": "old\n",
-        "requirements.txt": "PyYAML==5\n# ours\nnetaddr==1.3\n",
+        "scripts/deliver": (stored.STORED / "deliver-script-1").read_text(),
+        "requirements.txt": "ansible-core==2.19.0\nPyYAML==5\n# ours\nnetaddr==1.3\n",
         "requirements.yml": yaml.safe_dump({"collections": own}),
         "inventories/nonprod.yml": "cluster_provider: eks\neks_access: [{principal_arn: role/slipway-deliver}]\n",
     }
@@ -78,8 +72,8 @@ def earlier(shop):
     return shop
 
 
-def test_a_new_project_pins_the_commit_of_the_checkout_and_the_tested_collections(tmp_path):
-    run(tmp_path / "shop")
+def test_a_new_project_pins_the_commit_of_the_checkout_and_the_tested_collections(run, tmp_path):
+    run(tmp_path / "shop", CHECKOUT)
     head = subprocess.run(["git", "rev-parse", "HEAD"], cwd=CHECKOUT, capture_output=True, text=True, check=False)
     tested = {load_yaml(CHECKOUT / "galaxy.yml")["repository"]: head.stdout.strip() if not head.returncode else "main"}
     for name in load_yaml(CHECKOUT / "galaxy.yml")["dependencies"]:
@@ -88,46 +82,40 @@ def test_a_new_project_pins_the_commit_of_the_checkout_and_the_tested_collection
     assert pinned(tmp_path / "shop") == tested, "correct examples/project/requirements.yml"
 
 
-def test_an_unknown_commit_gives_a_warning_and_moves_no_pin(shop, tmp_path):
-    installed, told = tmp_path / "installed", []
-    installed.mkdir()
-    for path in CHECKOUT.iterdir():
-        if path.is_file() and path.name != ".git":
-            shutil.copy(path, installed)
-        elif path.name != ".git":
-            (installed / path.name).symlink_to(path)
-    run(tmp_path / "other", told=told, collection=installed)
-    assert not run(shop, told=told, collection=installed, upgrade=True).changed
+def test_an_unknown_commit_gives_a_warning_and_moves_no_pin(run, shop, tmp_path):
+    told = []
+    run(tmp_path / "other", told=told)
+    assert not run(shop, told=told, upgrade=True).changed
     assert sum(line.startswith("warning: ") for line in told) == 2
 
 
 @pytest.mark.parametrize("given", ["main", "a1b2c3d", "v1", f"{PIN}\n", f'{PIN}"'])
-def test_a_version_that_can_move_is_no_pin(tmp_path, given):
+def test_a_version_that_can_move_is_no_pin(run, tmp_path, given):
     with pytest.raises(InvalidInput, match="all 40 digits"):
         run(tmp_path / "shop", commit=given)
     assert not (tmp_path / "shop").exists()
 
 
-def test_own_changes_stay_while_slipways_text_is_the_same(shop):
+def test_own_changes_stay_while_slipways_text_is_the_same(run, shop):
     (shop / ".gitlab-ci.yml").write_text("mine\n")
     (shop / "inventories/vault/dev-github.json").unlink()
     assert not run(shop, upgrade=True, commit=PIN).changed
-    assert run(shop, upgrade=True, commit="v1.2.3").files == ["requirements.yml"]
-    assert next(iter(pinned(shop).values())) == "v1.2.3"
+    assert run(shop, upgrade=True, commit=OTHER).files == ["requirements.yml", "slipway.lock"]
+    assert next(iter(pinned(shop).values())) == OTHER
 
 
-def test_a_small_project_gets_no_pipeline(tmp_path):
+def test_a_small_project_gets_no_pipeline(run, tmp_path):
     run(tmp_path / "shop", environments="local", commit=PIN)
     assert not run(tmp_path / "shop", upgrade=True, commit=PIN).changed
 
 
-def test_options_name_another_repository(shop):
+def test_options_name_another_repository(run, shop):
     commit(shop)
     assert len(run(shop, upgrade=True, commit=PIN, **REPOSITORY | {"repository": "cart"}).files) == 12
     assert "repo:acme@12/cart@34:" in (shop / "inventories/vault/prod-github.json").read_text()
 
 
-def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(earlier):
+def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(run, earlier):
     commit(earlier)
     before = content(earlier)
     shown = run(earlier, check=True, upgrade=True, commit=PIN)
@@ -153,17 +141,17 @@ def test_an_earlier_project_gets_the_new_files_and_keeps_its_own_values(earlier)
 
 
 @pytest.mark.parametrize("in_git", [True, False])
-def test_no_text_is_replaced_that_git_lacks(earlier, in_git):
+def test_no_text_is_replaced_that_git_lacks(run, earlier, in_git):
     if in_git:
         commit(earlier)
-    (earlier / "scripts/deliver").write_text("mine\n")
+    projects.edit(earlier / "scripts/deliver", "\n", "\n# mine\n")
     before = content(earlier)
     with pytest.raises(Conflict, match=r"scripts/deliver.*commit these files first"):
         run(earlier, upgrade=True)
     assert content(earlier) == before
 
 
-def test_environments_with_other_names_are_named(earlier):
+def test_environments_with_other_names_are_named(run, earlier):
     assert not [step for step in run(earlier, check=True, upgrade=True, commit=PIN).steps if "know only" in step]
     (earlier / "inventories/prod").rename(earlier / "inventories/production")
     (earlier / "inventories/iam/qa").mkdir()
@@ -172,7 +160,7 @@ def test_environments_with_other_names_are_named(earlier):
     assert said.endswith(" for production, qa")
 
 
-def test_no_file_keeps_main_once_a_trust_policy_names_another_branch(shop):
+def test_no_file_keeps_main_once_a_trust_policy_names_another_branch(run, shop):
     policy = shop / "inventories/iam/prod/trust-github.json"
     policy.write_text(policy.read_text().replace("heads/main", "heads/trunk"))
     commit(shop)
@@ -183,7 +171,7 @@ def test_no_file_keeps_main_once_a_trust_policy_names_another_branch(shop):
 
 
 @pytest.mark.slow
-def test_each_change_of_the_branch_reaches_all_generated_files(shop):
+def test_each_change_of_the_branch_reaches_all_generated_files(run, shop):
     own = shop / "inventories/iam/qa/trust-github.json"
     own.parent.mkdir()
     own.write_text('["repo:a/b:ref:refs/heads/trunk"]')
@@ -201,7 +189,7 @@ def test_each_change_of_the_branch_reaches_all_generated_files(shop):
         before = branch
 
 
-def test_a_wildcard_is_named_and_never_becomes_the_branch(shop):
+def test_a_wildcard_is_named_and_never_becomes_the_branch(run, shop):
     policy = shop / "inventories/iam/dev/trust-github.json"
     policy.write_text(policy.read_text().replace("heads/main", "heads/preview/*"))
     done = run(shop, check=True, upgrade=True)
@@ -209,7 +197,7 @@ def test_a_wildcard_is_named_and_never_becomes_the_branch(shop):
     assert sum("dev/trust-github.json" in step for step in done.steps) == 1
 
 
-def test_two_new_branches_are_refused(shop):
+def test_two_new_branches_are_refused(run, shop):
     for name in ("dev", "prod"):
         policy = shop / f"inventories/iam/{name}/trust-github.json"
         policy.write_text(policy.read_text().replace("heads/main", f"heads/{name}"))
@@ -219,16 +207,16 @@ def test_two_new_branches_are_refused(shop):
 
 @pytest.mark.parametrize(
     ("path", "line"),
-    [("requirements.yml", "  - a.b  # for Ada\n"), ("requirements.txt", "PyYAML==5  # for Ada\n")],
+    [("requirements.yml", "  - amazon.aws  # for Ada\n"), ("requirements.txt", "PyYAML==5  # for Ada\n")],
 )
-def test_no_comment_is_lost_that_git_lacks(shop, path, line):
+def test_no_comment_is_lost_that_git_lacks(run, shop, path, line):
     commit(shop)
     (shop / path).write_text((shop / path).read_text() + line)
     with pytest.raises(Conflict, match=f"could not bring back {path}:"):
-        run(shop, upgrade=True, commit="v1.2.3")
+        run(shop, upgrade=True, commit=OTHER)
 
 
-def test_a_checkout_of_slipway_is_not_upgraded():
+def test_a_checkout_of_slipway_is_not_upgraded(run):
     with pytest.raises(InvalidInput, match="git pull"):
         run(CHECKOUT, check=True, upgrade=True)
 
@@ -237,7 +225,7 @@ def ports(path):
     return {value for name, value in load_yaml(path).items() if name.endswith("_port")}
 
 
-def test_the_playbooks_and_the_scenario_come_where_none_exists(shop):
+def test_the_playbooks_and_the_scenario_come_where_none_exists(run, shop):
     new = content(shop)
     shutil.rmtree(shop / "molecule")
     (shop / "promote.yml").unlink()
@@ -248,7 +236,7 @@ def test_the_playbooks_and_the_scenario_come_where_none_exists(shop):
     assert local | ports(shop / "molecule/default/settings.yml") == set(range(min(local), min(local) + 10))
 
 
-def test_an_own_scenario_gets_no_file(shop):
+def test_an_own_scenario_gets_no_file(run, shop):
     (shop / "molecule/default/prepare.yml").unlink()
     assert not run(shop, upgrade=True, commit=PIN).changed
 

@@ -1,0 +1,134 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The generated files: which of them Slipway wrote in a project, and how each gets its new text."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, lock, merging, pins
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import File
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.lock import Entry, Lock
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import Marks, Merged, Text
+
+IAM, VAULT, SCRIPTS = "inventories/iam/", "inventories/vault/", "scripts/"
+EVERYWHERE = ("slipway", ".gitattributes")
+"""The generated files that a project has even without pipelines."""
+PINS = (pins.COLLECTIONS, pins.PACKAGES)
+_FOLDERS = (SCRIPTS, ".github/", IAM, VAULT)
+_TRUST = re.compile(rf"{IAM}[^/]+/trust-\w+\.json|{VAULT}[^/]+\.json")
+_ACCOUNT = re.compile(r"(?<=iam::)\d{12}(?=:)")
+_SAMPLE = jobs.Origin()
+
+
+def is_generated(path: str) -> bool:
+    """Tell whether ``upgrade`` keeps a file current. All others belong to the team from the start."""
+    return path in (*EVERYWHERE, ".gitlab-ci.yml") or path.startswith(_FOLDERS)
+
+
+def is_trust(path: str) -> bool:
+    return bool(_TRUST.fullmatch(path))
+
+
+def entries(template: Iterable[File]) -> dict[str, Entry]:
+    """Return the entries of a lock for all generated files and pins. They are the same in every project."""
+    files = [file for file in (*template, *jobs.policies(_SAMPLE)) if is_generated(file.path) or file.path in PINS]
+    return {file.path: Entry(lock.digest_of(file.text), marked(file.path, file.text).marks) for file in files}
+
+
+def edition(current: Mapping[str, Entry]) -> str:
+    return lock.digest_of(" ".join(entry.digest for _, entry in sorted(current.items())))
+
+
+def marked(path: str, text: str, origins: Sequence[jobs.Origin] = ()) -> Text:
+    """Mark the lines of a file as if it had Slipway's samples in the place of the project's values."""
+    lines = merging.lines_of(text)
+    return Text(lines, tuple(merging.mark(_general(path, line, origins)) for line in lines))
+
+
+def _general(path: str, line: str, origins: Sequence[jobs.Origin]) -> str:
+    for origin in origins:
+        line = line.replace(f"branches: [{origin.branch}]", f"branches: [{_SAMPLE.branch}]")
+    if not is_trust(path):
+        return line
+    for origin in origins:
+        for own, sample in zip(_claims(origin), _claims(_SAMPLE), strict=True):
+            line = line.replace(own, sample)
+    return _ACCOUNT.sub("", line).rstrip(",\n")
+
+
+def _claims(origin: jobs.Origin) -> list[str]:
+    """Return the parts of a trust policy that name the project."""
+    plain = f"{origin.owner}/{origin.repository}"
+    numbered = f"{origin.owner}@{origin.owner_id}/{origin.repository}@{origin.repository_id}"
+    repository = [f":{plain}:", f'"{plain}/', f":{numbered}:"]
+    branch = [f'heads/{origin.branch}"', f':ref:{origin.branch}"']
+    return [*repository, *branch, f'/{origin.gitlab}"', f'"{origin.gitlab}:']
+
+
+@dataclass(frozen=True)
+class Authorship:
+    """``current``: the entries of the installed Slipway. ``earlier``: the texts of those whose locks had no marks.
+
+    ``origins``: the values that the project's files may have.
+    """
+
+    folder: Path
+    locked: Lock
+    current: Mapping[str, Entry]
+    earlier: Mapping[str, Sequence[Entry]]
+    origins: Sequence[jobs.Origin]
+
+    def base(self, path: str) -> Marks | None:
+        """Return the text from which a file of the project comes; None if it is missing, or not from Slipway."""
+        file = self.folder / path
+        text = lock.text_of(file)
+        if file.is_symlink() or not text or "\N{REPLACEMENT CHARACTER}" in text:
+            return None
+        own, entry = self.own(path).marks, self.locked.entries.get(path)
+        if entry and entry.digest == lock.digest_of(text):
+            return own
+        candidates = [known.marks for known in self._texts(path)]
+        closest = min(candidates, key=lambda marks: len(set(marks) ^ set(own)), default=())
+        return closest if merging.comes_from(own, closest) else None
+
+    def own(self, path: str) -> Text:
+        return marked(path, lock.text_of(self.folder / path), self.origins)
+
+    def known_marks(self, path: str) -> set[str]:
+        """Return the marks of all lines that Slipway may have written into a file."""
+        return {mark for known in self._texts(path) for mark in known.marks}
+
+    def renewed(self, file: File, base: Marks) -> Merged:
+        """Return the new text of a file with the team's changes, and those of them that it lacks."""
+        own, new = self.own(file.path), marked(file.path, file.text, self.origins)
+        if is_trust(file.path):  # a line of the old policy may let in somebody whom the new one keeps out
+            known = {*new.marks, *base, *self.known_marks(file.path)}
+            lost = merging.overwrite((), own, new).lost
+            return Merged(file.text, [line for line in lost if own.marks[line.number - 1] not in known])
+        merged = merging.merge(base, own, new)
+        is_broken = merged.text != file.text and not _parses(replace(file, text=merged.text))
+        return merging.overwrite(base, own, new) if is_broken else merged
+
+    def _texts(self, path: str) -> list[Entry]:
+        entry = self.locked.entries.get(path)
+        if entry and entry.marks:
+            return [entry]
+        texts = [*self.earlier.get(path, ()), *([self.current[path]] if path in self.current else [])]
+        return [known for known in texts if entry and known.digest == entry.digest] or texts
+
+
+def _parses(file: File) -> bool:
+    try:
+        if file.path.endswith(".json"):
+            json.loads(file.text)
+        if file.path.endswith(".yml"):
+            yaml.compose(file.text, yaml.SafeLoader)  # GitLab's tags, such as !reference, have no constructor
+    except (ValueError, yaml.YAMLError):
+        return False
+    return True

@@ -1,0 +1,102 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The file ``slipway.lock``: which files of a project Slipway wrote, with which lines, and which Slipway that was.
+
+Earlier releases of Slipway read only its hashes and its branch, and pass over the other lines.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import File
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import MARK_LENGTH, Marks
+
+PATH = "slipway.lock"
+MAIN = jobs.Origin().branch
+EARLIER = "examples/earlier-projects.txt"
+"""The texts that Slipway wrote before its locks had marks: path, hash and marks of each."""
+_HEAD = "# ./slipway local upgrade knows the files and lines that Slipway wrote by these hashes.\n"
+_CONFLICT = re.compile(r"^(?:<{7}|>{7}) ", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A file as Slipway makes it. A lock from an earlier Slipway has no ``marks``, and also lists the team's files."""
+
+    digest: str
+    marks: Marks = ()
+
+
+@dataclass(frozen=True)
+class Lock:
+    """``branch``: the one in the generated files. ``version``: that of the collection.
+
+    ``edition``: a hash of all its texts and pins. ``former``: the editions and commits that the project has left.
+    """
+
+    entries: Mapping[str, Entry] = field(default_factory=dict)
+    branch: str = MAIN
+    version: str = ""
+    edition: str = ""
+    former: tuple[str, ...] = ()
+
+    @property
+    def has_marks(self) -> bool:
+        return any(entry.marks for entry in self.entries.values())
+
+    def file(self) -> File:
+        branch = self.branch if self.branch != MAIN else ""
+        facts = {"version": self.version, "edition": self.edition, "former": " ".join(self.former), "branch": branch}
+        entries = sorted(self.entries.items())
+        lines = [
+            *(f"{name} {value}\n" for name, value in facts.items() if value),
+            *(f"{path} {entry.digest}\n" for path, entry in entries),
+            *(f"lines {path} {''.join(entry.marks)}\n" for path, entry in entries if entry.marks),
+        ]
+        return File(PATH, _HEAD + "".join(lines))
+
+
+def digest_of(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
+
+
+def read(folder: Path) -> Lock:
+    """Return a project's lock; an empty one if it has none."""
+    text = text_of(folder / PATH)
+    if _CONFLICT.search(text):
+        raise InvalidInput(f"{PATH} has the markers of a merge conflict: take the side with the newer Slipway")
+    rows = [line.split() for line in text.splitlines() if not line.startswith("#")]
+    marks = {row[1]: _marks(row[2]) for row in rows if len(row) == 3 and row[0] == "lines"}
+    values = {row[0]: " ".join(row[1:]) for row in rows if len(row) > 1 and row[0] != "lines"}
+    branch = values.pop("branch", MAIN)
+    if not re.fullmatch(r"[\w./-]+", branch):
+        raise InvalidInput(f"{PATH} names no valid branch: restore the file with git")
+    version, edition, former = (values.pop(name, "") for name in ("version", "edition", "former"))
+    entries = {path: Entry(digest, marks.get(path, ())) for path, digest in values.items()}
+    return Lock(entries, branch, version, edition, tuple(former.split()))
+
+
+def earlier(collection: Path) -> dict[str, list[Entry]]:
+    """Return the earlier texts of each file."""
+    texts: dict[str, list[Entry]] = {}
+    for line in (collection / EARLIER).read_text().splitlines():
+        if not line.startswith("#"):
+            path, digest, marks = line.split()
+            texts.setdefault(path, []).append(Entry(digest, _marks(marks)))
+    return texts
+
+
+def text_of(path: Path) -> str:
+    return read_file(path, KEPT).decode(errors="replace").replace("\r\n", "\n") if path.is_file() else ""
+
+
+def _marks(joined: str) -> Marks:
+    return tuple(joined[start : start + MARK_LENGTH] for start in range(0, len(joined), MARK_LENGTH))

@@ -1,0 +1,114 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Carry a team's changes of a generated file into Slipway's new text. Pure functions.
+
+The text that Slipway wrote is known only by its marks: a short hash of each line.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from difflib import SequenceMatcher
+
+Marks = tuple[str, ...]
+MARK_LENGTH = 6
+
+
+@dataclass(frozen=True)
+class Text:
+    """The ``lines`` of a file with their ends, and their ``marks``. Lines with the same mark count as equal."""
+
+    lines: Sequence[str]
+    marks: Marks
+
+
+@dataclass(frozen=True)
+class Lost:
+    """A line of the team that the new text lacks, with its ``number`` in the file before.
+
+    ``text`` is None if the team has removed lines at this place, and the new text has some there.
+    """
+
+    number: int
+    text: str | None
+
+
+@dataclass(frozen=True)
+class Merged:
+    text: str
+    lost: Sequence[Lost] = ()
+
+
+def lines_of(text: str) -> list[str]:
+    """Split at line feeds only, and end the last line, too."""
+    return [f"{line}\n" for line in text.removesuffix("\n").split("\n")] if text else []
+
+
+def mark(line: str) -> str:
+    return hashlib.sha256(line.rstrip("\n").encode()).hexdigest()[:MARK_LENGTH]
+
+
+def marks_of(text: str) -> Marks:
+    return tuple(map(mark, lines_of(text)))
+
+
+def comes_from(own: Marks, base: Marks) -> bool:
+    """Tell whether a file still has most of the lines of a text."""
+    distinct = set(base) - {mark("")}
+    return 2 * len(distinct & set(own)) > len(distinct)
+
+
+def merge(base: Marks, own: Text, new: Text) -> Merged:
+    """Take the changes of both sides. Where both have changed the same place, take the new text."""
+    in_own, in_new = _places(base, own.marks), _places(base, new.marks)
+    written_by_slipway = set(in_own.values())
+    lines: list[str] = []
+    lost: list[Lost] = []
+    for of_base, of_own, of_new in _stretches(in_own, in_new, (len(base), len(own.marks), len(new.marks))):
+        if own.marks[of_own] in (base[of_base], new.marks[of_new]):
+            lines += new.lines[of_new]
+        elif new.marks[of_new] == base[of_base]:
+            lines += own.lines[of_own]
+        else:
+            lines += new.lines[of_new]
+            added = [place for place in range(of_own.start, of_own.stop) if place not in written_by_slipway]
+            lost += _lost(own, added, new.marks[of_new]) if added else _returned(of_own, of_new)
+        lines += new.lines[of_new.stop : of_new.stop + 1]
+    return Merged("".join(lines), lost)
+
+
+def overwrite(base: Marks, own: Text, new: Text) -> Merged:
+    """Take the new text, and name each line of the team."""
+    written_by_slipway = set(_places(base, own.marks).values())
+    added = [place for place in range(len(own.lines)) if place not in written_by_slipway]
+    return Merged("".join(new.lines), _lost(own, added, ()))
+
+
+def _lost(own: Text, added: Sequence[int], kept: Marks) -> list[Lost]:
+    places = [place for place in added if own.marks[place] not in kept and own.lines[place].strip()]
+    return [Lost(place + 1, own.lines[place].rstrip()) for place in places]
+
+
+def _returned(of_own: slice, of_new: slice) -> list[Lost]:
+    return [Lost(of_own.start + 1, None)] if of_new.stop > of_new.start else []
+
+
+def _places(base: Marks, other: Marks) -> dict[int, int]:
+    """Return the place in the other text for each line of the base that it has."""
+    blocks = SequenceMatcher(None, base, other, autojunk=False).get_matching_blocks()
+    return {block.a + step: block.b + step for block in blocks for step in range(block.size)}
+
+
+def _stretches(
+    in_own: dict[int, int],
+    in_new: dict[int, int],
+    lengths: tuple[int, int, int],
+) -> Iterator[tuple[slice, slice, slice]]:
+    """Yield the lines of base, own and new text before each line that all three share, and before their end."""
+    shared = [(place, in_own[place], in_new[place]) for place in sorted(in_own.keys() & in_new.keys())]
+    base_start = own_start = new_start = 0
+    for base_end, own_end, new_end in (*shared, lengths):
+        yield slice(base_start, base_end), slice(own_start, own_end), slice(new_start, new_end)
+        base_start, own_start, new_start = base_end + 1, own_end + 1, new_end + 1
