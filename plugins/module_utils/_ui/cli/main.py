@@ -293,7 +293,8 @@ def _watch(place: EnvironmentSession, line: Line) -> int:
     syncs = "no-sync" not in line.options
     if line.rest and (syncs or not line.rest[0].startswith("-")):
         raise InvalidInput("watch takes one service. Options of ansible-playbook need: watch --no-sync -- OPTION...")
-    return loop.Watch(place, line.service, syncs, line.options.get("tools", ""), line.rest, _log_printer()).run()
+    tools, migrates = line.options.get("tools", ""), "migrate" in line.options
+    return loop.Watch(place, line.service, syncs, tools, line.rest, _log_printer(), migrates=migrates).run()
 
 
 def _streams() -> list[str]:

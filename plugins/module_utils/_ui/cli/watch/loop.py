@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from pathlib import Path
@@ -19,11 +19,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.change import Change
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import logs, one_off, programs
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import say
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch import rules, sync
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch.consent import Consent
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch.files import Files, State, differing
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.watch.rules import Need, Project
 
@@ -43,6 +45,7 @@ class _Guarded(InvalidInput):
 class Watch:
     """``service``: empty for all. ``tools``: an image with BusyBox. ``extra``: options of ansible-playbook.
 
+    ``migrates``: a changed migration runs without a question. ``_chosen``: the checked ``service``.
     ``_entered``: the services whose pods this run has changed.
     """
 
@@ -52,6 +55,8 @@ class Watch:
     tools: str
     extra: Sequence[str]
     show: Callable[[logs.Line], None]
+    migrates: bool = False
+    _chosen: str = ""
     _sync: sync.Sync | None = None
     _entered: set[str] = field(default_factory=set)
 
@@ -59,28 +64,55 @@ class Watch:
         project, need = self._project(), Need.DEPLOY
         home = self.place.note.home
         lock.take(self.place.project / home["state_dir"] / "watch.lock", os.getpid(), home["environment"])
+        # A release takes all services, so the migrations of all count, also of those that are not watched.
+        consent = Consent(self.place.project, 0 if os.isatty(0) else None)
+        consent.assume(project)
         try:
             while True:
-                need = self._round(project, need)
-                try:
-                    project = self._project()
-                except _Guarded:
-                    raise
-                except SlipwayError as error:
-                    say(error.message)
+                need = self._round(project.only(self._chosen), need)
+                project = self._read_again(project)
+                while not self.migrates and (saved := consent.wait(project)):
+                    need = max(need, project.need(saved)[0])
+                    project = self._read_again(project)
         finally:
             self._end()
+
+    def _read_again(self, project: Project) -> Project:
+        """Keep the project as it was while its inventory has a mistake."""
+        try:
+            return self._project()
+        except _Guarded:
+            raise
+        except SlipwayError as error:
+            say(error.message)
+            return project
 
     def _project(self) -> Project:
         self.place = replace(self.place)  # forget the inventory, which may have changed
         note, root = self.place.note, self.place.project
-        if self.syncs and Change("", Path(note.policy), "").guarded:
-            command = f"./slipway {self.place.inventory.name} watch --no-sync"
-            raise _Guarded(f"{note.home['environment']} has a policy, so only releases may run there: {command}")
+        if Change("", Path(note.policy), "").guarded:
+            self._obey_policy()
         services = [rules.read(Path(each), self.syncs) for each in note.scores]
-        chosen = self.service and self.place.service(self.service)
+        self._chosen = self.service and self.place.service(self.service)
         settings = [(root / each).resolve() for each in ("inventories", self.place.inventory, "ansible.cfg")]
-        return Project([each for each in services if chosen in ("", each.name) or not each.name], settings)
+        return Project(services, settings)
+
+    def _obey_policy(self) -> None:
+        name, command = self.place.note.home["environment"], f"./slipway {self.place.inventory.name}"
+        if self._gets_promotions():
+            cause = f"{name} gets its versions by promotion, so a saved file would not arrive"
+            raise _Guarded(f"{cause}. Commit it, and run: {command} ship VERSION")
+        if self.syncs:
+            raise _Guarded(f"{name} has a policy, so only releases may run there: {command} watch --no-sync")
+
+    def _gets_promotions(self) -> bool:
+        """After its first promotion, a deploy keeps the promoted images."""
+        note = self.place.note
+        with suppress(SlipwayError):  # the release names a mistake in the policy
+            if policy.load(Path(note.policy), keys=False).upstream_name:
+                return True
+        ledger = self.place.project / note.home["state_dir"] / "ledger.jsonl"
+        return ledger.is_file() and ledger.stat().st_size > 0
 
     def _round(self, project: Project, need: Need) -> Need:
         """Release, and wait for a change that needs another release. Return what it needs."""

@@ -47,7 +47,7 @@ class Service:
 
     ``own``: the files of its description, and those that steer its build. ``synced``: the folder in the container for
     each local one. ``left_out`` and ``migrates`` take a path in the context. ``unnamed_migration``: it has a
-    migration without a list of files.
+    migration without a list of files. ``migration``: its command and arguments; "" if it has none.
     """
 
     name: str
@@ -58,6 +58,7 @@ class Service:
     left_out: Callable[[str], bool] = _never
     migrates: Callable[[str], bool] = _never
     unnamed_migration: bool = False
+    migration: str = ""
 
     def need(self, path: Path) -> Need:
         if path == self.score or path.parent == self.score.parent / FOLDER:  # a new database or alert needs its role
@@ -71,6 +72,13 @@ class Service:
             return Need.NOTHING
         special = _DEPENDENCIES.fullmatch(path.name) or self.migrates(name) or "\n" in name
         return Need.SYNC if self.target(path) and not special else Need.RELEASE
+
+    def may_migrate(self, path: Path) -> bool:
+        """Tell whether a file may be part of the migration. Without a list, any file of the build may."""
+        if self.context is None or not path.is_relative_to(self.context) or self.need(path) == Need.DEPLOY:
+            return False
+        name = str(path.relative_to(self.context))
+        return not self.left_out(name) and (self.unnamed_migration or self.migrates(name))
 
     def target(self, path: Path) -> str:
         """Return the path of a file in the container, or "". The innermost folder decides."""
@@ -96,6 +104,10 @@ class Project:
         own = (path for each in self.services for path in (each.score, *each.own))
         return [*own, *(each for each in self.settings if not each.is_dir())]
 
+    def only(self, name: str) -> Project:
+        """Return the project with a single service, and those whose name can't be read. "" keeps all."""
+        return replace(self, services=[each for each in self.services if name in ("", each.name) or not each.name])
+
     def need(self, paths: Iterable[Path]) -> tuple[Need, Path | None]:
         """Return the most that one of these files needs, and that file."""
         return max(((self._need(path), path) for path in paths), default=(Need.NOTHING, None), key=lambda each: each[0])
@@ -112,6 +124,7 @@ def read(score: Path, syncs: bool) -> Service:
     path = found.path.parent.resolve() / found.path.name
     service = Service(found.name, path, path.parent if found.built else None)
     with suppress(*_UNREADABLE):
+        service = replace(service, migration=_command(found.data["metadata"].get("slipway", {}).get("migrate")))
         service = _built(service, found, syncs) if found.built else service
         service = replace(service, own=service.own | {_at(path.parent, name) for name in found.description().files})
     return service
@@ -132,6 +145,10 @@ def _built(service: Service, found: Listed, syncs: bool) -> Service:
         migrates=partial(ignore.ignored, patterns),
         unnamed_migration=migration is not None and not patterns,
     )
+
+
+def _command(migration: Mapping[str, object] | None) -> str:
+    return "" if migration is None else repr([migration.get("command"), migration.get("args")])
 
 
 def _at(folder: Path, name: object) -> Path:

@@ -3,6 +3,7 @@
 """./slipway watch as a process. Ansible and kubectl are small programs here."""
 
 import os
+import pty
 import signal
 import subprocess
 import sys
@@ -48,13 +49,14 @@ def project(tmp_path):
 
 
 @contextmanager
-def watching(project, *words, log="log"):
+def watching(project, *words, log="log", keyboard=subprocess.DEVNULL):
     environ = {"PATH": f"{project}/bin:/usr/bin:/bin", "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / "collections")}
+    environ = os.environ | environ
     # A shell that starts the tests in the background lets them ignore Ctrl-C.
     argv = ["env", "--default-signal=INT", sys.executable, "slipway", "local", "watch", *words]
     with (
         (project / log).open("w") as output,
-        subprocess.Popen(argv, cwd=project, env=os.environ | environ, stdout=output, stderr=output) as process,
+        subprocess.Popen(argv, cwd=project, env=environ, stdin=keyboard, stdout=output, stderr=output) as process,
     ):
         try:
             yield process
@@ -115,3 +117,73 @@ def test_it_outlives_a_broken_inventory_and_ends_at_a_new_policy(project):
         (project / "inventories/local/policy.yml").write_text("{}")
         assert process.wait(60) == 2
     assert "local has a policy" in log.read_text()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("sign", ["from", "ledger"])
+@pytest.mark.parametrize("words", [[], ["--no-sync"]])
+def test_an_environment_with_promotions_is_refused_for_ship(project, sign, words):
+    promoted = (CHECKOUT / "inventories/local-prod/policy.yml").read_text()
+    (project / "inventories/local/policy.yml").write_text(promoted if sign == "from" else "")
+    (project / ".slipway/local/ledger.jsonl").write_text("{}\n" if sign == "ledger" else "")
+    with watching(project, *words) as process:
+        assert process.wait(60) == 2
+    assert "run: ./slipway local ship VERSION" in (project / "log").read_text()
+    assert " -i " not in (project / "log").read_text()
+
+
+class Migrating:
+    """A project whose service has a migration."""
+
+    def __init__(self, project, files):
+        self.shop, self.log = project / "shop", project / "log"
+        migrate = f"migrate: {{args: [migrate]{', files: [db]' if files else ''}}}"
+        (self.shop / "score.yaml").write_text(SCORE.replace("sync: {.: /app}", migrate))
+        (self.shop / "Containerfile").write_text("FROM base\nCOPY . /app\n")
+        (self.shop / "db").mkdir()
+
+    def after(self, text, times=1):
+        """Wait for a text, and return the number of releases so far."""
+        until(lambda: self.log.read_text().count(text) == times, what=self.log.read_text)
+        return self.log.read_text().count(" -i ")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("files", [True, False], ids=["named", "unnamed"])
+def test_a_changed_migration_waits_for_a_yes(project, files):
+    place, (typed, keyboard) = Migrating(project, files), pty.openpty()
+    with watching(project, keyboard=keyboard), os.fdopen(typed, "wb", buffering=0) as terminal:
+        os.close(keyboard)
+        place.after("each saved change makes a release")
+        terminal.write(b"y\n")  # before the question
+        (place.shop / "db/2.sql").touch()
+        assert place.after("type y and Enter") == 1
+        assert "the migration of shop; changed: shop/db/2.sql" in place.log.read_text()
+        assert ("migrate.files" in place.log.read_text()) != files
+        (place.shop / "db/2.sql").write_text("CREATE TABLE a ();")
+        terminal.write(b"\n")
+        assert place.after("type y and Enter", 2) == 1
+        terminal.write(b"y\n")
+        assert place.after("each saved change makes a release", 2) == 2
+        (place.shop / "app.py").write_text("two")
+        assert place.after(*(("each saved change makes a release", 3) if files else ("type y", 3))) == 2 + files
+
+
+@pytest.mark.slow
+def test_without_a_terminal_no_release_takes_a_changed_migration_along(project):
+    place = Migrating(project, files=True)
+    with watching(project):
+        place.after("each saved change makes a release")
+        (place.shop / "db/2.sql").touch()
+        assert place.after("give it --migrate") == 1
+        (place.shop / "app.py").write_text("two")
+        (place.shop / "score.yaml").write_text((place.shop / "score.yaml").read_text().replace("[migrate]", "[up]"))
+        assert place.after("and 1 more") == 1
+        (place.shop / "score.yaml").write_text((place.shop / "score.yaml").read_text().replace("[up]", "[migrate]"))
+        (place.shop / "db/2.sql").unlink()
+        assert place.after("each saved change makes a release", 2) == 2
+    assert place.log.read_text().count(".site -i") == 2, "the release owes what score.yaml may need"
+    with watching(project, "--migrate"):
+        place.after("each saved change makes a release")
+        (place.shop / "db/2.sql").touch()
+        assert place.after("each saved change makes a release", 2) == 2
