@@ -59,7 +59,7 @@ def _general(path: str, line: str, origins: Sequence[jobs.Origin]) -> str:
     for origin in origins:
         for own, sample in zip(_claims(origin), _claims(_SAMPLE), strict=True):
             line = line.replace(own, sample)
-    return _ACCOUNT.sub("", line).rstrip(",\n")
+    return _ACCOUNT.sub("", line).strip().rstrip(",")
 
 
 def _claims(origin: jobs.Origin) -> list[str]:

@@ -8,6 +8,7 @@ The text that Slipway wrote is known only by its marks: a short hash of each lin
 from __future__ import annotations
 
 import hashlib
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher
@@ -96,9 +97,30 @@ def _returned(of_own: slice, of_new: slice) -> list[Lost]:
 
 
 def _places(base: Marks, other: Marks) -> dict[int, int]:
-    """Return the place in the other text for each line of the base that it has."""
-    blocks = SequenceMatcher(None, base, other, autojunk=False).get_matching_blocks()
-    return {block.a + step: block.b + step for block in blocks for step in range(block.size)}
+    """Return the place in the other text for each line of the base that it has.
+
+    Lines that occur once are matched first, so that an empty line or a bracket can't displace one.
+    """
+    unique = _single(base) & _single(other)
+    of_base = [place for place, line in enumerate(base) if line in unique]
+    of_other = [place for place, line in enumerate(other) if line in unique]
+    anchors = dict(_matches(base, of_base, other, of_other))
+    places, base_start, other_start = dict(anchors), 0, 0
+    for base_end, other_end in (*anchors.items(), (len(base), len(other))):
+        places.update(_matches(base, range(base_start, base_end), other, range(other_start, other_end)))
+        base_start, other_start = base_end + 1, other_end + 1
+    return places
+
+
+def _single(marks: Marks) -> set[str]:
+    return {line for line, count in Counter(marks).items() if count == 1} - {mark("")}
+
+
+def _matches(base: Marks, of_base: Sequence[int], other: Marks, of_other: Sequence[int]) -> Iterator[tuple[int, int]]:
+    """Yield the pairs of equal lines among those at the given places, in order."""
+    base_lines, other_lines = [base[place] for place in of_base], [other[place] for place in of_other]
+    for block in SequenceMatcher(None, base_lines, other_lines, autojunk=False).get_matching_blocks():
+        yield from ((of_base[block.a + step], of_other[block.b + step]) for step in range(block.size))
 
 
 def _stretches(

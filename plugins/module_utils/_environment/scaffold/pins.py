@@ -128,7 +128,8 @@ def _rewritten(own: str, new: str, wanted: dict[str, Any]) -> str:
 def _version_nodes(text: str, items: Sequence[dict[str, Any]]) -> Iterator[tuple[yaml.Node, str]]:
     """Yield each version in the text, with that of the item at its place."""
     top = yaml.compose(text, yaml.SafeLoader)
-    listed = [node for key, value in top.value if key.value == "collections" for node in value.value]
+    sections = top.value if top else []
+    listed = [node for key, value in sections if key.value == "collections" for node in value.value]
     for node, item in zip(listed, items, strict=False):
         if isinstance(node, yaml.MappingNode):
             yield from ((value, str(item["version"])) for key, value in node.value if key.value == "version")

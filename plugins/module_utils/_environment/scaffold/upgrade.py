@@ -118,7 +118,8 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
         path, entry = file.path, locked.entries.get(file.path, Entry(""))
         is_current = entry.digest == authorship.current[path].digest and path not in stale
         exists, is_listed = os.path.lexists(folder / path), path in locked.entries
-        if not (path in bases or is_listed or _is_used(path, bases)):
+        is_in_the_way = exists and _has_pipelines(bases)
+        if not (path in bases or is_listed or is_in_the_way or _is_used(path, bases)):
             continue
         # The team's text in the place of a current file needs no word until Slipway's text changes.
         if exists and path not in bases and not (is_current and entry.marks):

@@ -111,7 +111,7 @@ class Watch:
         with suppress(SlipwayError):  # the release names a mistake in the policy
             if policy.load(Path(note.policy), keys=False).upstream_name:
                 return True
-        ledger = self.place.project / note.home["state_dir"] / "ledger.jsonl"
+        ledger = Path(self.place.project, note.home["state_dir"], "ledger.jsonl")
         return ledger.is_file() and ledger.stat().st_size > 0
 
     def _round(self, project: Project, need: Need) -> Need:

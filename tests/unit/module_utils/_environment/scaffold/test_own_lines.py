@@ -241,6 +241,7 @@ def test_pins_of_a_newer_slipway_are_noticed_in_a_project_that_it_made(slipway, 
         run(tmp_path / "shop", slipway, upgrade=True)
 
 
+@pytest.mark.slow
 def test_a_checkout_must_have_the_pinned_commit_and_be_the_given_one(slipway, tmp_path):
     shop, first = tmp_path / "shop", commit(slipway)
     run(shop, slipway)
