@@ -78,8 +78,7 @@ def _created(folder: Path, params: dict[str, Any], check_mode: bool, progress: P
         wanted = reservation.filled(wanted, name, reservation.choose(folder, reserve=not check_mode))
     missing = [file for file in wanted if not os.path.lexists(folder / file.path)]
     kept = [file.path for file in wanted if file not in missing and not _same(folder / file.path, file)]
-    locked = _locked(folder, template, [file.path for file in wanted if file.path not in kept], started.collection)
-    missing = [locked, *missing] if locked.text != lock.text_of(folder / locked.path) else missing
+    missing = [*_changed_lock(folder, template, wanted, kept, started.collection), *missing]
     if not check_mode:
         write(folder, missing)
     made = _MADE[kind].format(name)
@@ -94,13 +93,20 @@ def _whole(template: list[File], repository: Mapping[str, Any], pin: str) -> lis
     return [*jobs.policies(jobs.Origin(**repository)), *pinned]
 
 
-def _locked(folder: Path, template: list[File], written: Sequence[str], collection: Path) -> File:
-    """Return the project's lock with the files that this run writes. Those of the team don't get into it."""
+def _changed_lock(
+    folder: Path,
+    template: list[File],
+    wanted: list[File],
+    kept: list[str],
+    collection: Path,
+) -> list[File]:
+    """Return the project's lock, if it lacks files that this run writes. The ``kept`` ones don't get into it."""
     locked, current = lock.read(folder), generated.entries(template)
     if not (folder / LAST).exists():
         locked = replace(locked, version=direction.version_of(collection), edition=generated.edition(current))
-    added = {path: current[path] for path in written if path in current}
-    return replace(locked, entries={**locked.entries, **added}).file()
+    added = {file.path: current[file.path] for file in wanted if file.path in current and file.path not in kept}
+    written = replace(locked, entries={**locked.entries, **added}).file()
+    return [written] if written.text != lock.text_of(folder / lock.PATH) else []
 
 
 def _upgraded(folder: Path, params: dict[str, Any], check_mode: bool, progress: Progress, collection: Path) -> Result:

@@ -118,8 +118,7 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
         path, entry = file.path, locked.entries.get(file.path, Entry(""))
         is_current = entry.digest == authorship.current[path].digest and path not in stale
         exists, is_listed = os.path.lexists(folder / path), path in locked.entries
-        is_in_the_way = exists and _has_pipelines(bases)
-        if not (path in bases or is_listed or is_in_the_way or _is_used(path, bases)):
+        if not (is_listed or _matters(path, exists, bases)):
             continue
         # The team's text in the place of a current file needs no word until Slipway's text changes.
         if exists and path not in bases and not (is_current and entry.marks):
@@ -130,10 +129,20 @@ def _plan_generated(planned: Plan, authorship: Authorship, request: Request, ori
         if not exists and not is_listed:
             planned.written.append(file)
         entries[path] = authorship.current[path]
-    for path in (path for path in _OBSOLETE if path in bases):
-        planned.removed.append(path)
-        _renewed(planned, authorship, File(path, ""), bases[path])
+    _plan_removals(planned, authorship, bases)
     return entries
+
+
+def _plan_removals(planned: Plan, authorship: Authorship, bases: Mapping[str, Marks]) -> None:
+    for path in _OBSOLETE:
+        if path in bases:
+            planned.removed.append(path)
+            _renewed(planned, authorship, File(path, ""), bases[path])  # names the team's lines
+
+
+def _matters(path: str, exists: bool, written: Mapping[str, Marks]) -> bool:
+    """Tell whether a project has this file from Slipway, needs it, or has one of its own in the way."""
+    return path in written or _is_used(path, written) or (exists and _has_pipelines(written))
 
 
 def _bases(authorship: Authorship, paths: Sequence[str]) -> dict[str, Marks]:
@@ -197,10 +206,7 @@ def refuse_loss(folder: Path, planned: Plan) -> None:
 
 def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     """Yield the steps that are left to people."""
-    for path, lines in planned.lost.items():
-        yield from (f"{path}: {_put_back(line)}" for line in lines)
-    if merged := [path for path in planned.merged if path in planned.before]:
-        yield f"git diff: check that your changes still fit into {', '.join(merged)}"
+    yield from _steps_for_own_lines(planned)
     if pins.COLLECTIONS in planned.before and not pin:
         yield f"write the installed Slipway's commit into {pins.COLLECTIONS}, or the next steps replace it"
     if planned.left_behind:
@@ -218,6 +224,13 @@ def steps(folder: Path, planned: Plan, pin: str) -> Iterator[str]:
     if planned.before:
         yield f"read what else you must do: {DOCUMENTATION}/start/upgrade.md"
         yield "run ./slipway ENVIRONMENT deploy --check"
+
+
+def _steps_for_own_lines(planned: Plan) -> Iterator[str]:
+    for path, lines in planned.lost.items():
+        yield from (f"{path}: {_put_back(line)}" for line in lines)
+    if merged := [path for path in planned.merged if path in planned.before]:
+        yield f"git diff: check that your changes still fit into {', '.join(merged)}"
 
 
 def notes(planned: Plan) -> Iterator[str]:
