@@ -162,7 +162,7 @@ def test_an_own_subject_in_a_trust_policy_is_named_and_the_projects_values_are_n
     steps = run(shop, slipway, upgrade=True, **REPOSITORY | {"repository": "cart"}).steps
     [step] = [step for step in steps if "put back" in step]
     assert "pull_request" in step
-    assert "acme/shop" not in "".join(content(shop / "inventories").values())
+    assert [path for path in shop.glob("inventories/**/*.json") if "acme/shop" in path.read_text()] == []
 
 
 def test_the_teams_requirements_stay_or_are_named(shop, slipway):
