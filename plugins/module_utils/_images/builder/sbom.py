@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.download
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout, canonical
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import packed, survey
 
-MARK = {"dev.slipway.sbom.settings": "3"}
+MARK = {"dev.slipway.sbom.settings": "4"}
 """Annotates the SBOMs that syft made with our settings alone, and that have a survey. No scan relies on others."""
 _SMALL = 4 << 20
 """A larger last layer probably has packages, so its own scan would be wasted."""

@@ -15,6 +15,7 @@ from dataclasses import asdict, dataclass, field, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import owners
 
 # By the type of a package URL: a file of an installed package, with the folder that also has the package's record.
 _INSTALLED = {
@@ -105,7 +106,9 @@ def of(report: Mapping[str, Any]) -> Survey:
     packages, system = report.get("artifacts") or (), report.get("distro") or {}
     links = report.get("artifactRelationships") or ()
     owned = {each["child"] for each in links if each["type"] in ("contains", "evident-by")}
-    files = {each["location"]["path"]: each for each in report.get("files") or () if each["id"] not in owned}
+    unlinked = {each["location"]["path"]: each for each in report.get("files") or () if each["id"] not in owned}
+    installed = owners.installed(packages)
+    files = {path: file for path, file in unlinked.items() if not installed.owns(path)}
     has_c = any(each["name"].lower().startswith(_C_PACKAGES) for each in packages)
     stripped, loose = _unrecorded(files, packages)
     for path, each in files.items():
@@ -113,7 +116,7 @@ def of(report: Mapping[str, Any]) -> Survey:
             loose[kind].add(path)
     return Survey(
         distribution=" ".join(filter(None, (system.get("id") or system.get("name"), system.get("versionID")))),
-        c_library="" if has_c else min(filter(_C_LIBRARY.fullmatch, files), default=""),
+        c_library="" if has_c else min(filter(_C_LIBRARY.fullmatch, unlinked), default=""),
         stripped=stripped,
         loose={kind: (len(paths), sorted(paths)[:_EXAMPLES]) for kind, paths in loose.items()},
         programs=_programs(packages),

@@ -182,6 +182,38 @@ def test_software_is_named_whatever_its_place_or_ending(file, gap):
     assert gaps(file) == {gap}
 
 
+def installed_package(kind, name, folder):
+    """Return a package as syft reports it, and one of its compiled files. Its name is not that of its folder."""
+    site, ruby = "/venv/site-packages", "/usr/local/bundle"
+    wheel = {"files": [{"path": f"{folder}.libs/a.so"}, {"path": f"../bin/{folder}"}], "topLevelPackages": ["shared"]}
+    record, metadata, file = {
+        "pypi wheel": (f"{site}/{name}-1.dist-info/METADATA", wheel, f"{site}/{folder}.libs/a.so"),
+        "pypi command": (f"{site}/{name}-1.dist-info/METADATA", wheel, f"/venv/bin/{folder}"),
+        "pypi egg": (f"{site}/{name}.egg-info/PKG-INFO", {"topLevelPackages": [folder]}, f"{site}/{folder}/a.so"),
+        "npm": (f"/app/node_modules/@a/{folder}/package.json", {}, f"/app/node_modules/@a/{folder}/build/a.node"),
+        "gem": (f"{ruby}/specifications/{name}-1.gemspec", {}, f"{ruby}/gems/{name}-1/lib/a.so"),
+        "gem extension": (f"{ruby}/specifications/{name}-1.gemspec", {}, f"{ruby}/extensions/x86/3.3/{name}-1/a.so"),
+        "composer": ("/www/vendor/composer/installed.json", {}, f"/www/vendor/{name}/tool"),
+    }[kind]
+    package = {"name": name, "purl": f"pkg:{kind.split()[0]}/{name}@1", "locations": [{"path": record}]}
+    return package | {"metadata": metadata | {"sitePackagesRootPath": site}}, file
+
+
+def test_generated_files_are_named_exactly_if_no_record_accounts_for_them():
+    chance = random.Random(93)
+    kinds = ["pypi wheel", "pypi command", "pypi egg", "npm", "gem", "gem extension", "composer"]
+    strays = ["/venv/site-packages/shared/a.so", "/app/node_modules/@a/f0/node_modules/b/b.node", "/app/tool"]
+    own = {"name": "shop", "purl": "pkg:npm/shop@1", "locations": [{"path": "/app/package.json"}]}
+    for _ in range(200):
+        present = [installed_package(chance.choice(kinds), f"n{at}", f"f{at}") for at in range(2)]
+        read = chance.sample(present, chance.randint(0, 2))
+        paths = [*(file for _, file in present), chance.choice(strays)]
+        files = [listed(path) | {"executable": {}} for path in paths]
+        surveyed = survey.of({"artifacts": [own, *(package for package, _ in read)], "files": files})
+        unread = sorted(set(paths) - {file for _, file in read})
+        assert surveyed.loose == {"programs and libraries": (len(unread), unread)}
+
+
 def test_generated_images_are_unknown_exactly_if_a_record_was_removed():
     chance, outcomes = random.Random(80), set()
     for _ in range(300):

@@ -78,3 +78,11 @@ def test_packages_that_the_last_layer_changes_are_noticed(scan, last, names):
 @pytest.mark.slow
 def test_the_survey_notices_packages_without_records_in_a_layer_of_source_code(scan):
     assert survey.read(json.loads(scan({"app/node_modules/pad/index.js": ""}))).stripped == {"npm": "/app/node_modules"}
+
+
+@pytest.mark.slow
+def test_a_folder_belongs_to_the_package_whose_record_lists_it(scan):
+    site = "app/venv/site-packages"
+    files = package(site, "python_dotenv") | {f"{site}/dotenv/__init__.py": "", f"{site}/copied/__init__.py": ""}
+    files[f"{site}/python_dotenv-1.0.dist-info/RECORD"] = "dotenv/__init__.py,,\n"
+    assert survey.read(json.loads(scan(files))).loose == {"pypi packages": [1, [f"/{site}/copied"]]}
