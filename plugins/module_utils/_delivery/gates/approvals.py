@@ -22,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     deny,
     moment,
     names,
+    past,
     short,
     unknown,
 )
@@ -75,7 +76,7 @@ def flaw(part: Approvals, candidate: Candidate, fact: Fact, now: datetime) -> st
     if expires is None:
         return "gave an approval that does not say when it expires"
     if now >= expires:
-        return f"gave an approval that expired at {moment(expires)}"
+        return f"gave an approval that expired at {past(expires)}"
     return f"gave an approval that is older than {exact(part.valid)}" if now >= fact.time + part.valid else ""
 
 

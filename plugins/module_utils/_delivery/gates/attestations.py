@@ -31,8 +31,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    moment,
     names,
+    past,
     short,
     span,
     unknown,
@@ -158,12 +158,12 @@ def _judge(required: Required, candidate: Candidate, facts: Facts, now: datetime
         return _Judged([("missing", f"{title} was made with the sample database, which only a policy with `sample: true` accepts{real}")])
     if not fresh and required.max_age is not None:
         last = max(fact.time for fact in newest)
-        age = "has no time that can be read" if last == LONG_AGO else f"dates from {moment(last)}, {span(now - last)} ago"
+        age = "has no time that can be read" if last == LONG_AGO else f"dates from {past(last)}, {span(now - last)} ago"
         return _Judged([("too_old", f"{title} {age}; the limit is {exact(required.max_age)}{remedy}")])
     if required.rule:
         return replace(_scans(required, required.rule, fresh, candidate, facts, now), sample=all(map(findings.by_sample, fresh)))
     failed = [fact for fact in fresh if required.type == "tested" and fact.predicate.get("passed") is not True]
-    return _Judged([("failed", f"{title}: {fact.predicate.get('suite')} failed at {moment(fact.time)}") for fact in failed])
+    return _Judged([("failed", f"{title}: {fact.predicate.get('suite')} failed at {past(fact.time)}") for fact in failed])
 
 
 def _scans(required: Required, rule: excuses.Rule, fresh: Sequence[Fact], candidate: Candidate, facts: Facts, now: datetime) -> _Judged:

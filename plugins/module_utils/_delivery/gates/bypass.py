@@ -13,16 +13,7 @@ from datetime import datetime, timedelta
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import exact
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import expiry
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
-    SKEW,
-    Candidate,
-    Fact,
-    Facts,
-    Verdict,
-    allow,
-    moment,
-    span,
-)
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Fact, Facts, Verdict, allow, moment, past, span
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.table import GATES
 
 GATE = "bypass"
@@ -106,4 +97,4 @@ def _flaw(part: Bypass, fact: Fact, now: datetime) -> str:
         return "does not say when it expires"
     if expires - fact.time > part.longest:
         return f"lasts {span(expires - fact.time)}; the limit is {exact(part.longest)}"
-    return f"expired at {moment(expires)}" if now >= expires else ""
+    return f"expired at {past(expires)}" if now >= expires else ""

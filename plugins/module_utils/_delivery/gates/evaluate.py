@@ -12,7 +12,18 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import release
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import bypass, soak, versions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import KINDS, Candidate, Fact, Facts, Outcome, Verdict, allow, deny, moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    KINDS,
+    Candidate,
+    Fact,
+    Facts,
+    Outcome,
+    Verdict,
+    allow,
+    deny,
+    moment,
+    past,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy
 
 _MAX_TURNS = 100
@@ -91,5 +102,5 @@ def _rolled_back(policy: Policy, gate: Gate[Any], verdict: Verdict, record: Fact
     skipped = verdict.gate in policy.rollback_skips
     if verdict.outcome == "allow" or not (skipped or verdict.code in gate.passed_before):
         return verdict
-    why = "the policy skips this gate" if skipped else f"it passed this gate when it was promoted at {moment(record.time)}"
+    why = "the policy skips this gate" if skipped else f"it passed this gate when it was promoted at {past(record.time)}"
     return allow(verdict.gate, f"rollback: {why}; otherwise: {verdict.reason}", "rollback")

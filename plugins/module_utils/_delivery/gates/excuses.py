@@ -13,7 +13,7 @@ from datetime import datetime, timedelta
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import findings, purl, vex
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.findings import Finding, identifier
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Fact, Facts, moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Fact, Facts, past
 
 GRACE = timedelta(days=30)
 LONGEST_EXCUSE = timedelta(days=90)
@@ -107,7 +107,7 @@ class Excuses:
         if not _is_for(exception, finding):
             return f"{whose} is for the package `{exception.package}`, not `{finding.package}`"
         if self._now >= exception.expires:
-            return f"{whose} expired at {moment(exception.expires)}"
+            return f"{whose} expired at {past(exception.expires)}"
         too_long = not self._rule.severity and exception.expires - self._now > LONGEST_EXCUSE + timedelta(days=1)
         return f"{whose} lasts too long: write {self._now + LONGEST_EXCUSE:%Y-%m-%d} at the latest" if too_long else ""
 
@@ -115,7 +115,7 @@ class Excuses:
         whose, end = f"the OpenVEX statement of {claim.author}", claim.time + LONGEST_EXCUSE
         if not claim.harmless:
             return f"{whose} is the newest, and says {claim.status}"
-        return f"{whose} expired at {moment(end)}" if self._now >= end else ""
+        return f"{whose} expired at {past(end)}" if self._now >= end else ""
 
     def _read(self, fact: Fact, by: frozenset[str]) -> Sequence[vex.Claim]:
         try:

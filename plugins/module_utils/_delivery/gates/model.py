@@ -209,6 +209,11 @@ def moment(time: datetime) -> str:
     return f"{whole + timedelta(minutes=1) if whole < time else whole:%Y-%m-%d %H:%M} UTC"
 
 
+def past(time: datetime) -> str:
+    """Format a time that has passed. It is rounded down, or an event of this minute would lie in the future."""
+    return moment(time.replace(second=0, microsecond=0))
+
+
 def span(time: timedelta) -> str:
     """Format a duration for people, rounded down to the minute unless it is shorter: ``2 d 3 h``, ``5 min``, ``12 s``."""
     seconds = int(time.total_seconds())

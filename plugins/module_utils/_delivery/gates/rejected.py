@@ -18,8 +18,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    moment,
     nothing_to_judge,
+    past,
     short,
     unknown,
 )
@@ -60,7 +60,7 @@ def gate(part: Rejected, candidate: Candidate, facts: Facts, now: datetime) -> V
         return deny(GATE, "rejected", f"{short(candidate.digest)} was {told(fact)}{ignored}")
     if why := facts.why_unknown(FACTS, candidate.digest):
         return unknown(GATE, f"whether {short(candidate.digest)} is rejected", why)
-    lifted = [f"was {told(fact)}; lifted at {moment(lift.time)} by {lift.by}: {lift.predicate['reason']}" for fact, lift in found if lift]
+    lifted = [f"was {told(fact)}; lifted at {past(lift.time)} by {lift.by}: {lift.predicate['reason']}" for fact, lift in found if lift]
     return allow(GATE, "; ".join(lifted), LIFTED) if lifted else nothing_to_judge(GATE, "not rejected")
 
 
@@ -81,7 +81,7 @@ def name_of(rejection: Fact) -> str:
 
 def told(rejection: Fact) -> str:
     where = f" for {rejection.environment}" if rejection.environment else ""
-    return f"rejected{where} at {moment(rejection.time)} by {rejection.by}: {rejection.predicate.get('reason')}"
+    return f"rejected{where} at {past(rejection.time)} by {rejection.by}: {rejection.predicate.get('reason')}"
 
 
 def _naming(rejection: Fact, facts: Facts) -> list[Fact]:

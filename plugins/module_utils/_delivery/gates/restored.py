@@ -23,8 +23,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    moment,
     names,
+    past,
     span,
     unknown,
 )
@@ -82,7 +82,7 @@ def cause(drill: Fact) -> str:
 
 def _judge(part: Restored, last: Fact, later: str, now: datetime) -> Verdict:
     """A failure counts whoever recorded it, also without a signature: it can only close the gate."""
-    when = f"at {moment(last.time)}"
+    when = f"at {past(last.time)}"
     if not passed(last):
         return deny(GATE, "drill_failed", f"the drill {when} failed, so earlier ones no longer count: {cause(last)}{later}; repair that, and {_NEXT}")
     if now - last.time > part.max_age:
@@ -108,7 +108,7 @@ def _uncounted(drills: Sequence[Fact], now: datetime) -> str:
         return ""
     last = drills[-1]
     why = "is from the future" if last.time > now + SKEW else f"is signed by {last.by}" if last.by else "has no signature by a key of the policy"
-    return f"; the pass at {moment(last.time)} does not count, because it {why}{'' if last.by else ' (see promotion_signer in the inventory)'}"
+    return f"; the pass at {past(last.time)} does not count, because it {why}{'' if last.by else ' (see promotion_signer in the inventory)'}"
 
 
 def _read(setting: Setting) -> Restored:

@@ -25,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Fact,
     Facts,
     moment,
+    past,
     short,
 )
 
@@ -121,7 +122,7 @@ class Comparison:
             return "found with the sample database, which gives no grace"
         if start is None or not finding.keys & self._runs:
             return f"new in {self._candidate.environment}"
-        return f"its fix was first seen at {moment(start)}, and the limit is {exact(self._rule.grace)}" if self._now >= start + self._rule.grace else ""
+        return f"its fix was first seen at {past(start)}, and the limit is {exact(self._rule.grace)}" if self._now >= start + self._rule.grace else ""
 
     def _listed(self, blocking: Sequence[Finding]) -> str:
         """Tell the most urgent findings, and as many others whose exception or statement does not count."""
@@ -139,7 +140,7 @@ class Comparison:
         new = any(not one.exploited and not one.keys & self._runs for one in real)
         if not self._running or not new or (last and last >= self._scanned.get(self._candidate.digest, self._now)):
             return ""
-        state = f"was last scanned at {moment(last)}" if last else "has no scan"
+        state = f"was last scanned at {past(last)}" if last else "has no scan"
         return f"; {short(self._running)}, which runs in {environment}, {state}: if it may have them too, run {_SCAN} {environment}"
 
     def _summary(self, others: int, excused: int, waiting: Sequence[Finding]) -> str:

@@ -31,6 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     deny,
     moment,
     names,
+    past,
     short,
     span,
     unknown,
@@ -127,12 +128,12 @@ def _ended(part: Soak, since: datetime, until: datetime, stay: Stay, nights: lis
     upstream, soaked = part.verified.upstream, max(until - since - covered(nights, since, until), timedelta())
     said = f"ran in {upstream}, verified, for {span(soaked)}"
     if soaked >= part.time:
-        return allow(GATE, f"{said} until {moment(until)}; {exact(part.time)} are required")
+        return allow(GATE, f"{said} until {past(until)}; {exact(part.time)} are required")
     said += f" of {exact(part.time)} until"
     if stay.gone:
         again = f"promote the version that runs there, or release this one there again. If a run without a key has brought it back, {_mend(part)}"
         return deny(GATE, "replaced", f"{said} it was replaced or removed there: {again}")
-    return deny(GATE, END_UNKNOWN, f"{said} {moment(until)}; a release may have replaced it since: let that release end, or {_mend(part)}")
+    return deny(GATE, END_UNKNOWN, f"{said} {past(until)}; a release may have replaced it since: let that release end, or {_mend(part)}")
 
 
 def _mend(part: Soak) -> str:

@@ -9,7 +9,16 @@ from datetime import UTC, datetime
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import mapping
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.interface import Gate, Setting
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Verdict, allow, deny, moment, nothing_to_judge
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import (
+    Candidate,
+    Facts,
+    Verdict,
+    allow,
+    deny,
+    moment,
+    nothing_to_judge,
+    past,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.schema import MOMENT, NAME, REASON
 
 GATE = "stop"
@@ -28,7 +37,7 @@ def gate(part: Stop | None, candidate: Candidate, facts: Facts, now: datetime) -
         if part is None:
             return nothing_to_judge(GATE, "not stopped")
         return allow(GATE, f"will be stopped at {moment(part.since)} by {part.by}: {part.reason}")
-    return deny(GATE, "stopped", f"{candidate.environment} has been stopped since {moment(part.since)} by {part.by}: {part.reason}")
+    return deny(GATE, "stopped", f"{candidate.environment} has been stopped since {past(part.since)} by {part.by}: {part.reason}")
 
 
 def _read(setting: Setting) -> Stop | None:

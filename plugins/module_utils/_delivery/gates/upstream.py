@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    moment,
+    past,
     short,
     unknown,
 )
@@ -48,7 +48,7 @@ def gate(part: Upstream, candidate: Candidate, facts: Facts, now: datetime) -> V
     found = [fact for fact in found if fact.by in part.by and fact.time <= now + SKEW]
     if found:
         last = max(found, key=lambda fact: fact.time)
-        return allow(GATE, f"was {last.type} in {part.environment} at {moment(last.time)} by {last.by}")
+        return allow(GATE, f"was {last.type} in {part.environment} at {past(last.time)} by {last.by}")
     if why := facts.why_unknown(FACTS, candidate.digest) or facts.why_unknown(RELEASES, part.environment):
         return unknown(GATE, f"whether {short(candidate.digest)} was in {part.environment}", why)
     return deny(GATE, "skipped", f"{short(candidate.digest)} has never been in {part.environment}: promote it there first")
@@ -59,12 +59,12 @@ def _seen(environment: str, digest: str, facts: Facts, now: datetime) -> str:
     running, stay = facts.releases.get(environment), facts.stays.get(digest)
     version = f" as {running.version}" if running and running.digest == digest else ""
     if stay is None:
-        return f"runs in {environment}{version} since {moment(running.since)}" if running and version else ""
+        return f"runs in {environment}{version} since {past(running.since)}" if running and version else ""
     if stay.since is None or stay.since > now + SKEW:
         return ""
     if stay.until is None:
-        return f"runs in {environment}{version} since {moment(stay.since)}"
-    return f"ran in {environment}{version} until {moment(stay.until)}{'' if stay.gone else ', at least'}"
+        return f"runs in {environment}{version} since {past(stay.since)}"
+    return f"ran in {environment}{version} until {past(stay.until)}{'' if stay.gone else ', at least'}"
 
 
 DEFINITION = Gate(

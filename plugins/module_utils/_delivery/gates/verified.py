@@ -21,8 +21,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    moment,
     names,
+    past,
     short,
     span,
     unknown,
@@ -76,7 +76,7 @@ def passed(fact: Fact) -> bool:
 def judge(part: Verified, found: Standing, digest: str, now: datetime, name: str = GATE) -> Verdict:
     if found.last is None:
         return deny(name, "not_verified", f"{short(digest)} has not been verified in {part.upstream} by {names(part.by)}")
-    when = f"in {part.upstream} at {moment(found.last.time)} by {found.last.by}"
+    when = f"in {part.upstream} at {past(found.last.time)} by {found.last.by}"
     if found.since is None:
         evidence = found.last.predicate.get("evidence")
         return deny(

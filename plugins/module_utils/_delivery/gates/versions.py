@@ -26,7 +26,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Verdict,
     allow,
     deny,
-    moment,
+    past,
     short,
     unknown,
 )
@@ -90,7 +90,7 @@ def _back(candidate: Candidate, facts: Facts, now: datetime) -> Verdict:
     """Allow a rollback only to a digest that was promoted to this environment before."""
     record = recorded(candidate, facts, now)
     if record is not None:
-        return allow(GATE, f"rollback to {candidate.version}, promoted to {candidate.environment} at {moment(record.time)} by {record.by}", "rollback")
+        return allow(GATE, f"rollback to {candidate.version}, promoted to {candidate.environment} at {past(record.time)} by {record.by}", "rollback")
     if why := facts.why_unknown(FACTS, candidate.digest):
         return unknown(GATE, f"the records of {short(candidate.digest)}", why)
     reason = f"{short(candidate.digest)} was never promoted to {candidate.environment}: a rollback needs a recorded release"

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import evaluate as engine
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import soak
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import digests_needed, evaluate, forecast, outcome
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Hearing, Release, Verdict, moment, span
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Candidate, Facts, Hearing, Release, Verdict, moment, past, span
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, _policy, check_text
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 
@@ -653,6 +653,7 @@ def test_words_for_people() -> None:
     assert [span(timedelta(seconds=each)) for each in (0, 59)] == ["0 min", "59 s"]
     assert moment(NOW) == "2026-11-23 10:00 UTC"
     assert moment(NOW + timedelta(seconds=1)) == "2026-11-23 10:01 UTC"
+    assert past(NOW) == past(NOW + timedelta(seconds=59.9)) == "2026-11-23 10:00 UTC"
 
 
 def test_a_verification_names_what_it_has_not_examined():
