@@ -136,6 +136,7 @@ class Result:
     images: dict[str, Image]
     built: list[str]
     diff: dict[str, str] = field(default_factory=dict)
+    warnings: Sequence[str] = ()
 
     @property
     def changed(self) -> bool:
@@ -163,7 +164,17 @@ def ensure(request: Request, supply: Callable[[ImageSpec], Made] | None = None) 
     images = {one.service.name: image for one, (image, _) in zip(wanted, found, strict=True)}
     built = [one.service.name for one in absent]
     images |= dict(zip(built, made, strict=not request.check_mode))
-    return Result(images, built, {"before": "", "after": "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)})
+    added = "".join(f"{name}: {images[name].tag} {images[name].digest}\n" for name in built)
+    return Result(images, built, {"before": "", "after": added}, _about_shallow_clones(wanted))
+
+
+def _about_shallow_clones(wanted: Sequence[ImageSpec]) -> list[str]:
+    cut_off = ", ".join(image.service.name for image in wanted if source.lacks_history(image.source))
+    warning = (
+        f"{cut_off}: this shallow clone can't tell the last commit that changed the source, so unchanged files "
+        "may get a new image, which needs new approvals; run: git fetch --unshallow"
+    )
+    return [warning] if cut_off else []
 
 
 def unbuilt(request: Request) -> list[ImageSpec]:

@@ -214,6 +214,15 @@ def uncommitted(path: Path) -> list[str]:
     return [each[3:] for each in listed.split("\0") if each]
 
 
+def lacks_history(source: Source) -> bool:
+    """Tell whether a shallow clone ends at the revision. git then takes that commit for the author of all its files."""
+    if not source.revision or _git(source.path, "rev-parse", "--is-shallow-repository").strip() != "true":
+        return False
+    known_parents = _git(source.path, "log", "-1", "--format=%P", source.revision).strip()
+    header = _git(source.path, "cat-file", "commit", source.revision).partition("\n\n")[0]
+    return "\nparent " in header and not known_parents
+
+
 def history(path: Path) -> list[str]:
     """Return the commits of all branches and tags, newest first. Raise ``InvalidInput`` if the clone lacks the older ones."""
     if not _in_git(path) or _git(path, "rev-parse", "--is-shallow-repository").strip() == "true":

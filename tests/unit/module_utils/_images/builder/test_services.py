@@ -107,6 +107,19 @@ def test_tags_that_are_all_taken_are_a_conflict(fake: FakeRegistry, folder: Path
         services.ensure(request(fake, folder))
 
 
+@pytest.mark.parametrize(("depth", "warns"), [(1, True), (2, True), (3, False), (4, False), (9, False)])
+def test_a_clone_that_may_lack_the_last_change_warns(fake: FakeRegistry, folder: Path, depth: int, warns: bool) -> None:
+    git = ["git", "-C", str(folder), "-c", "user.name=n", "-c", "user.email=e@x"]
+    (folder / "shop").mkdir()
+    for name in ("README", "shop/Containerfile", "NEWS"):
+        (folder / name).write_text("FROM scratch\n")
+        subprocess.run([*git, "add", "."], check=True)
+        subprocess.run([*git, "commit", "-qm", name], check=True)
+    subprocess.run([*git, "clone", "-q", f"--depth={depth}", folder.as_uri(), "../clone"], check=True)
+    warnings = services.ensure(request(fake, folder.parent / "clone/shop")).warnings
+    assert ["git fetch --unshallow" in warning for warning in warnings] == [True] * warns
+
+
 def test_a_dirty_folder_is_said(fake: FakeRegistry, folder: Path) -> None:
     (folder / "new").write_text("")
     said: list[str] = []
