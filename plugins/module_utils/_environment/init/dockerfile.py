@@ -32,7 +32,7 @@ class Image:
     """A stage. ``steps``: the text of its RUN, COPY and ADD. ``health``: a healthcheck as in a compose file.
 
     ``copies``: the place of each path of the context that stays as it was copied. ``secrets``: those that the build
-    mounts, and whether each is required.
+    mounts, and whether each is required. ``placed``: each path of the context with its place, whatever later steps do.
     """
 
     base: str = ""
@@ -47,6 +47,7 @@ class Image:
     steps: str = ""
     copies: dict[str, str] = field(default_factory=dict)
     secrets: dict[str, bool] = field(default_factory=dict)
+    placed: tuple[tuple[str, str], ...] = ()
 
     def uid(self, user: str) -> int | None:
         """Return the number of a user, if the file or the base image tells it."""
@@ -72,6 +73,7 @@ def read(text: str, file: str, target: str, arguments: dict[str, str]) -> Image:
         chain.insert(0, parent)
     instructions = [each for one in chain for each in one.instructions if each.word]
     image = Image(chain[0].base, copies=_copies(instructions), secrets=_secrets(parsed.needed(target), file))
+    image = replace(image, placed=tuple(pair for step in instructions for pair in _copies([step]).items()))
     for each in instructions:
         known = {name: value or image.variables.get(name, "") for name, value in each.variables.items()}
         image = _after(image, each.word, Word(each.joined, f"{file}:{each.line}"), known)

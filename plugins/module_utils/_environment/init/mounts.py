@@ -120,11 +120,29 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
     elif item["type"] == "tmpfs" or _PASSING.fullmatch(target):
         writable(draft, target, running.size(item.get("tmpfs", {}).get("size")))
     elif item["type"] == "bind" and not _is_data(draft, source, item):
-        tell = draft.note if draft.source.below and "COPY . " in re.sub(r"--\S+ ", "", draft.image.steps) else draft.ask
-        tell(where, target, "a pod mounts no folder of your project", f"COPY {source} {target} in the Containerfile")
+        _folder_of_project(draft, source, target, where)
     else:
         name = posixpath.basename(source or target)
         _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
+
+
+def _folder_of_project(draft: Draft, source: str, target: str, where: str) -> None:
+    if _is_in_image(draft, source, target):
+        draft.note(where, target, "needs no mount, because the image has this folder")
+        return
+    tell = draft.note if draft.source.below and "COPY . " in re.sub(r"--\S+ ", "", draft.image.steps) else draft.ask
+    tell(where, target, "a pod mounts no folder of your project", f"COPY {source} {target} in the Containerfile")
+
+
+def _is_in_image(draft: Draft, source: str, target: str) -> bool:
+    """Tell whether a COPY of this folder, or of one above it, puts it where it is mounted."""
+    if not draft.source.below:
+        return False
+    for copied, place_in_image in draft.image.placed:
+        inside = posixpath.relpath(f"/{source}", f"/{joined(draft.source.below, copied)}")
+        if not leaves(inside) and joined(place_in_image, inside) == target:
+            return True
+    return False
 
 
 def _is_copied(draft: Draft, source: str, target: str) -> bool:

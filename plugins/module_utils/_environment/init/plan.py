@@ -7,7 +7,7 @@ from __future__ import annotations
 import os
 import re
 import stat
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -139,6 +139,20 @@ def _is_listed(project_dir: Path, listed: Sequence[Data], item: Data) -> bool:
             )
         return True
     return False
+
+
+def lacking(project_dir: Path, plan: Plan, others: Mapping[str, Path]) -> list[str]:
+    """Return the environments that may not get the plan's items: they neither share the edited list nor have them."""
+    if not plan.items:
+        return []
+    edited = plan.edit[0] if plan.edit else None
+    wanted = {item["name"] for item in plan.items}
+    listings = {name: inventory.find(project_dir / folder) for name, folder in others.items()}
+
+    def gets_them(listing: inventory.Listing) -> bool:
+        return listing.path == edited or wanted <= {str(item.get("name")) for item in listing.items}
+
+    return [name for name, listing in listings.items() if not (listing and gets_them(listing))]
 
 
 def apply(plan: Plan) -> None:

@@ -37,7 +37,9 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     )
     if not check:
         plan.apply(found)
-    told = [*_files(found, environment, check), *_notes(found, environment), "", _next(found, environment, check)]
+    others = {name: path for name, path in environments.items() if name != environment}
+    told = [*_files(found, environment, check), *_elsewhere(plan.lacking(project, found, others))]
+    told += [*(_contents(found) if check else ()), *_notes(found, environment), "", _next(found, environment, check)]
     return "\n".join(map(printable, told))
 
 
@@ -56,11 +58,20 @@ def _files(found: plan.Plan, environment: str, check: bool) -> Iterator[str]:
     yield from (f"Kept {_short(path)}, which exists. To get a new one, remove it" for path in found.kept)
     if found.edit:
         names = ", ".join(each["name"] for each in found.items)
-        done = f"{'Would add' if check else 'Added'} {names} to {_short(found.edit[0])}"
-        yield f"{done}. Other environments need the same lines:"
+        yield f"{'Would add' if check else 'Added'} {names} to {_short(found.edit[0])}:"
     elif found.by_hand:
         yield f"Add these lines to {inventory.KEY} in the inventory of {environment}; init can't do that safely there:"
     yield from inventory.lines(found.items)
+
+
+def _elsewhere(lacking: Sequence[str]) -> list[str]:
+    return [f"These environments need the same lines: {', '.join(lacking)}"] if lacking else []
+
+
+def _contents(planned: plan.Plan) -> Iterator[str]:
+    for path, text in planned.new.items():
+        yield from ("", f"{_short(path)}:")
+        yield from (f"  {line}".rstrip() for line in text.splitlines())
 
 
 def _notes(found: plan.Plan, environment: str) -> Iterator[str]:

@@ -123,3 +123,23 @@ def test_bad_input_writes_nothing(tmp_path, files, options, said):
     app = Application.of(tmp_path, files)
     before = app.files()
     assert (app.init(*options).status, said in app.said, app.files()) == (2, True, before)
+
+
+@pytest.mark.parametrize(
+    ("steps", "mount", "is_advised"),
+    [
+        ("WORKDIR /home/node/app\nCOPY --chown=node . .", ".:/home/node/app", False),
+        ("COPY . /app/\nRUN make", "./src:/app/src", False),
+        ("COPY src /code", "./src:/code", False),
+        ("COPY src /code", ".:/code", True),
+        ("COPY src /code", "./lib:/code", True),
+        ("COPY . /app", "./src:/code", True),
+        ("COPY . /app\nFROM python:3.13", ".:/app", True),
+    ],
+)
+def test_a_copy_is_advised_only_if_the_image_lacks_the_mounted_folder(tmp_path, steps, mount, is_advised):
+    compose = {"services": {"web": {"build": ".", "volumes": [mount]}}}
+    files = PYTHON | {"Dockerfile": f"FROM python:3.13\n{steps}\nEXPOSE 8000\n", "compose.yaml": compose}
+    app = Application.of(tmp_path, files).init()
+    assert app.score()
+    assert ("-> COPY" in app.said) == is_advised, app.said

@@ -205,6 +205,24 @@ def test_an_inventory_that_cannot_be_edited_gets_its_lines_printed(tmp_path, tex
     assert (tmp_path / INVENTORY).read_text() == text
 
 
+def test_a_check_shows_each_file_as_it_is_then_written(tmp_path):
+    app = Application.of(tmp_path, PLAIN)
+    shown = app.init("--check").said
+    written = app.init().files()[tmp_path / "shop/score.yaml"].decode()
+    assert "".join(f"  {line}".rstrip() + "\n" for line in written.splitlines()) in shown
+
+
+def test_only_environments_that_lack_the_service_are_named(tmp_path):
+    app = Application.of(tmp_path, PLAIN)
+    for name in ("guest", "dev"):
+        (tmp_path / "inventories" / name).mkdir()
+        (tmp_path / "inventories" / name / "hosts.yml").write_text("all: {}\n")
+    (tmp_path / "inventories/guest/group_vars").symlink_to("../local/group_vars")
+    assert "These environments need the same lines: dev\n" in app.init("--check").said
+    (tmp_path / "inventories/dev/hosts.yml").write_text("all: {vars: {slipway_services: [{name: shop, source: shop}]}}")
+    assert "same lines" not in app.init().said
+
+
 def test_a_name_that_is_taken(tmp_path):
     app = Application.of(tmp_path, PLAIN)
     (tmp_path / INVENTORY).write_text("slipway_services:\n- {name: shop, source: other}\n")
