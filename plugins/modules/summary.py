@@ -45,7 +45,9 @@ options:
     type: dict
     default: {}
   stages:
-    description: Stages of the run, in order, with their start times. Each stage ends when the next one starts; the last one ends now.
+    description: >-
+      Stages of the run, in order, with their start times. The first one counts from the start of the run. Each stage
+      ends when the next one starts; the last one ends now.
     type: list
     elements: dict
     default: []

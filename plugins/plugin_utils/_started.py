@@ -5,10 +5,14 @@
 from __future__ import annotations
 
 import os
+import time
 from pathlib import Path
 
 from ansible import context
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import VERBS, Started
+
+BEGAN = time.time() - time.process_time()
+"""The start of this run, in seconds since the epoch. Callbacks import this file early; until then, Ansible computes."""
 
 
 def started() -> Started:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
@@ -78,9 +79,13 @@ def first_url(services: Sequence[Service]) -> str:
     return next((service.url for service in services if service.url), "")
 
 
-def stages_of(marks: Sequence[Mapping[str, Any]], finished: float) -> tuple[Stage, ...]:
-    """Compute the durations of stages from their start times (``{"name", "started"}``, seconds since the epoch)."""
+def stages_of(marks: Sequence[Mapping[str, Any]], finished: float, began: float = math.inf) -> tuple[Stage, ...]:
+    """Compute the durations of stages from their start times (``{"name", "started"}``, seconds since the epoch).
+
+    The first one counts from ``began``, the start of the run: the checks of its opening come before its mark.
+    """
     moments = [*(float(mark["started"]) for mark in marks), finished]
+    moments[0] = min(moments[0], began)
     return tuple(Stage(str(mark["name"]), round(end - start, 1)) for mark, (start, end) in zip(marks, itertools.pairwise(moments), strict=True))
 
 

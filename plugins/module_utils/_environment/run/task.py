@@ -145,9 +145,9 @@ def _as_guest(found: kept.StoredResults, backend: StateBackend) -> kept.StoredRe
     return replace(found, results={}, unknown=found.unknown or absent)
 
 
-def summary(params: dict[str, Any], check_mode: bool, progress: Progress) -> Summarized:
+def summary(params: dict[str, Any], check_mode: bool, progress: Progress, began: float) -> Summarized:
     path = Path(params.pop("path"))
-    stages = summaries.stages_of(params.pop("stages"), time.time())
+    stages = summaries.stages_of(params.pop("stages"), time.time(), began)
     services = summaries.services_of(params.pop("services"))
     params |= {name: tuple(params[name]) for name in ("notes", "next_steps")}
     params["answers"] = tuple(summaries.Answer(**answer) for answer in params["answers"])

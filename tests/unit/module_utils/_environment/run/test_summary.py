@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import json
+import time
 from pathlib import Path
 
+import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.summary import (
     Service,
     Stage,
@@ -16,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.run.
     write,
 )
 from support import stored
+from support.playbooks import HERE, ansible_playbook
 
 DIGEST = "sha256:" + "a" * 64
 SUMMARY = Summary(
@@ -35,6 +38,20 @@ SUMMARY = Summary(
 def test_a_stage_ends_where_the_next_begins() -> None:
     marks = [{"name": "build", "started": 100.0}, {"name": "deploy", "started": 101.26}]
     assert stages_of(marks, finished=103.0) == (Stage("build", 1.3), Stage("deploy", 1.7))
+
+
+@pytest.mark.slow
+def test_the_time_before_the_first_stage_counts(tmp_path: Path) -> None:
+    options = {"environment": "local", "path": str(tmp_path / "summary.json")}
+    options |= {"kubeconfig": "kubeconfig", "namespace": "shop", "services": {}}
+    options |= {"stages": [{"name": "build", "started": "{{ now().timestamp() }}"}]}
+    tasks = [{"wait_for": {"timeout": 2}}, {"slipway.platform.summary": options}]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+    started = time.monotonic()
+    done = ansible_playbook(*HERE, tmp_path / "play.yml")
+    assert done.returncode == 0, done.stdout
+    [stage] = json.loads((tmp_path / "summary.json").read_text())["stages"]
+    assert 2 < stage["seconds"] < time.monotonic() - started
 
 
 def test_no_marks_are_no_stages() -> None:
