@@ -5,6 +5,8 @@
 import random
 import shutil
 import stat
+import subprocess
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
@@ -13,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.task import results, results_info
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.guests.task import SIGNERS, guests
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import local_prod
 from support.environments import Environment
 from support.kube_api import running
 from support.tree import CHECKOUT, load_yaml
@@ -135,3 +138,37 @@ def test_a_guest_finds_cluster_and_registry_from_any_checkout_and_stores_neither
         assert first.read("local").settings == {}, "local works without the keys"
         add(project)
         assert [first.read("local").settings[name]["name"] for name in ("promotion_builder", "promotion_signer")] == ["ci", "dev"]
+
+
+GIT = "git -c user.name=n -c user.email=n@example.com"
+
+
+def typed(project, commands):
+    script = " && ".join(commands).replace("git ", f"{GIT} ")
+    return subprocess.run(script, shell=True, cwd=project, check=True, capture_output=True, text=True).stdout
+
+
+@pytest.mark.parametrize(
+    ("before", "left"),
+    [
+        ("true", ""),
+        ("git init", ""),
+        ("git init && git add . && git commit -m one && touch mine", "?? mine\n"),
+        ("git init .. && git add . && git commit -m one && touch mine", "?? mine\n"),
+    ],
+)
+def test_add_prod_names_the_commands_that_commit_its_files(project, monkeypatch, capsys, before, left):
+    def advice():
+        assert local_prod.add(SimpleNamespace(project=project)) == 0
+        said = capsys.readouterr().out.splitlines()
+        assert said[-1] == "Next: ./slipway local-prod ship v1.0.0"
+        return [line for line in said if line.startswith("  git ")]
+
+    monkeypatch.setattr(local_prod, "_run", lambda *_, **__: 0)
+    monkeypatch.setattr(local_prod, "replace", lambda host, **_: host)
+    monkeypatch.setattr(local_prod, "_provision", lambda _: 0)
+    typed(project, [before])
+    add(project)
+    typed(project, advice())
+    assert typed(project, ["git status --short ."]) == left
+    assert advice() == []

@@ -20,7 +20,7 @@ slipway_services:
 # Names of secrets, never values: a value is generated once and stays in the environment.
 slipway_secrets: []
 
-# Saves to .slipway-backups/local, with a generated key beside it. `make local-down` leaves both.
+# Saves to .slipway-backups/local, with a generated key beside it. `./slipway local teardown` leaves both.
 slipway_backups:
   keep: 7d
 

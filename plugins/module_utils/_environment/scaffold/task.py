@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Foretold, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import (
     aws,
+    commits,
     direction,
     generated,
     jobs,
@@ -192,5 +193,6 @@ def _next_steps(folder: Path, started: Started, kind: str) -> Iterator[str]:
         return
     if folder != started.folder.resolve():
         yield f"  cd {shlex.quote(os.path.relpath(folder, started.folder))}"
+    yield from (f"  {command}" for command in commits.first(folder))
     yield "  pip install --requirement requirements.txt"
     yield "  ./slipway local deploy"

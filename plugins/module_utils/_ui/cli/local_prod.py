@@ -5,14 +5,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from pathlib import Path
 
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import commits
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import GUESTS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession, inventories, show
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import programs
 
-_NEXT = """
-local-stage and local-prod are ready. A commit goes through local and local-stage into local-prod.
-Next: ./slipway local-prod ship v1.0.0"""
+_READY = "local-stage and local-prod are ready. A commit goes through local and local-stage into local-prod."
+_NEXT = "Next: ./slipway local-prod ship v1.0.0"
 
 
 def add(host: EnvironmentSession) -> int:
@@ -24,8 +25,17 @@ def add(host: EnvironmentSession) -> int:
             return status
     if status := _run(host, "scan", services_only="true"):
         return status
-    show(_NEXT)
+    show("\n".join(["", _READY, *_to_commit(host.project), _NEXT]))
     return 0
+
+
+def _to_commit(project: Path) -> list[str]:
+    written = [*(f"inventories/{name}" for name in GUESTS), *GUESTS]
+    commands = commits.of(project, written, "Add local-stage and local-prod")
+    if not commands:
+        return []
+    where = "" if project.samefile(".") else f", in {project}"
+    return [f"Commit their files first{where}:", *(f"  {command}" for command in commands)]
 
 
 def _provision(guest: EnvironmentSession) -> int:

@@ -65,6 +65,6 @@ def _check(project: Path, environment: str) -> None:
 
 def _lines(written: Sequence[files.File], keys: Sequence[str]) -> list[str]:
     return [
-        *([f"new files for git: {', '.join(f'inventories/{name}' for name in files.GUESTS)}, and a link to each"] if written else []),
+        *([f"new files: {', '.join(f'inventories/{name}' for name in files.GUESTS)}, and a link to each"] if written else []),
         *([f"new keys in {KEYS}, only for trying: {', '.join(keys)}"] if keys else []),
     ]

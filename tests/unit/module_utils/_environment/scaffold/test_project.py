@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 import shutil
 import socket
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -53,6 +54,18 @@ def test_nothing_of_the_sample_or_the_checkout_is_left(tmp_path: Path) -> None:
     assert load_yaml(CHECKOUT / "galaxy.yml")["documentation"] == DOCUMENTATION
     for link in re.findall(rf"{re.escape(DOCUMENTATION)}/([\w./-]+\w)", "\n".join(found.values())):
         assert (CHECKOUT / "docs" / link).exists(), f"a new project names {link}, which is no page"
+
+
+def test_the_next_steps_begin_a_repository_only_where_none_is(tmp_path: Path) -> None:
+    def git_steps(name: str) -> list[str]:
+        told: list[str] = []
+        write(tmp_path, name, told=told, environments="local")
+        return [line.strip() for line in told if line.startswith("  git ")]
+
+    [command] = git_steps("shop")
+    as_someone = command.replace("git ", "git -c user.name=n -c user.email=n@example.com ")
+    subprocess.run(as_someone, shell=True, cwd=tmp_path / "shop", check=True, capture_output=True)
+    assert git_steps("shop/inner") == []
 
 
 def test_a_small_project_grows_into_a_whole_one(tmp_path: Path) -> None:
