@@ -70,6 +70,11 @@
       ansible.builtin.include_tasks: tasks/teardown/aws.yml
       when: cluster_provider == 'eks'
 
+    - name: Say what is gone, and what stays
+      ansible.builtin.debug:
+        msg: "{{ lookup('slipway.platform.teardown', purge=__teardown_purge).local_ending }}"
+      when: cluster_provider == 'kind'
+
     - name: Show what stays in AWS
       ansible.builtin.debug:
         msg: >-

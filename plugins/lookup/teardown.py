@@ -42,17 +42,20 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: Dictionary with the options, and the text lines C(listing) and C(ending).
+  description: Dictionary with the options, and the text lines C(listing) and C(ending). For the embedded cluster, they are C(local_ending).
   type: dict
 """
 
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import local_teardown
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.teardown import Seen, Teardown
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup
 
 
 class LookupModule(EnvironmentLookup):
     def run(self, terms: Sequence[str], variables: Mapping[str, Any], purge: bool = False, **seen: Any) -> list[dict[str, Any]]:
-        return [Teardown(self.environment(variables), Seen(**seen), purge).as_dict()]
+        environment, check_mode = self.environment(variables), bool(variables.get("ansible_check_mode"))
+        local_ending = local_teardown.ending(environment, purge, check_mode)
+        return [Teardown(environment, Seen(**seen), purge).as_dict() | {"local_ending": local_ending}]

@@ -172,3 +172,20 @@ def test_add_prod_names_the_commands_that_commit_its_files(project, monkeypatch,
     typed(project, advice())
     assert typed(project, ["git status --short ."]) == left
     assert advice() == []
+
+
+def test_teardown_says_what_is_gone_and_what_stays():
+    def said(name, purge=False, **given):
+        lookup = f"lookup('slipway.platform.teardown', purge={purge}).local_ending"
+        return Environment(name, guests_result=LISTED, slipway_state_dir="/state", **given).of(lookup)
+
+    assert said("local") == [
+        "gone: the cluster, with the services, databases and volumes of local, local-stage, local-prod",
+        "stays: the images and the CA, in /state",
+        "stays: the backups, with their key",
+        "stays: the signing keys, in ~/.slipway/keys/local",
+    ]
+    assert said("local-stage", purge=True, ansible_check_mode=True) == [
+        "would be gone: the services, databases and volumes of local-stage",
+        "would stay: local, with the cluster and all images",
+    ]

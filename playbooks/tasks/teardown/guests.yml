@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: ../returned.yml
 
 # Each has an inventory of its own, so it needs a run of its own. That saves its data and ends its soaks.
-- name: Remove each guest
+- name: Remove the other environments of the cluster
   ansible.builtin.command:
     argv: "{{ [ansible_playbook_python, '-m', 'ansible', 'playbook', playbook_dir ~ '/teardown.yml', '-i', item, '-e', __options | to_json] + __modes }}"
     chdir: "{{ slipway_project_dir }}"

@@ -15,11 +15,10 @@ HEARD = ("environment_status", "promotion_plan", "promotion_statement", "promoti
 """The modules whose last results decide on the ending."""
 _NEXT = {
     **dict.fromkeys(("clone", "load", "restore", "rotate"), "verify"),
-    **dict.fromkeys(("add_aws", "build_order", "dump", "guests", "upgrade"), ""),
+    **dict.fromkeys(("add_aws", "build_order", "dump", "guests", "teardown", "upgrade"), ""),
     "backup": "restore SERVICE --to MOMENT",
     "sleep": "wake",
     "status": "logs",
-    "teardown": "deploy",
 }
 """By playbook, the verb that usually follows. After the others, it is ``status``."""
 _INTENDED = {
