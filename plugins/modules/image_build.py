@@ -102,6 +102,12 @@ options:
     type: str
     default: ""
     version_added: 0.1.0
+  uncommitted:
+    description: Whether an image with uncommitted changes is listed in RV(to_sign) or in RV(unsigned).
+    type: str
+    choices: [signed, unsigned]
+    default: signed
+    version_added: 0.1.0
   built_dir:
     description: Build nothing, and push the missing images from this folder, in which an order was carried out.
     type: str
@@ -190,6 +196,16 @@ images:
     migration:
       description: Digest of O(services[].migration_files), the Containerfile, its stage and its arguments. Empty without such files.
       type: str
+to_sign:
+  description: References of the images that may be signed.
+  returned: success
+  type: list
+  elements: str
+unsigned:
+  description: Services whose image may not be signed. A source that was never committed is always among them.
+  returned: success
+  type: list
+  elements: str
 built:
   description: Services whose image was built by this run, or would be built in check mode.
   returned: success

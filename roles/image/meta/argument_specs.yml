@@ -119,6 +119,15 @@ argument_specs:
           Key that signs the images and the statements that they were built and tested, as in O(slipway.platform.image_sign#module:signer). If empty, nothing
           is signed or stated.
         default: {}
+      image_uncommitted:
+        type: str
+        description: >-
+          How O(image_signer) treats a source that differs from its commit. V(signed) signs its image with a revision
+          that ends with C(-dirty), and fails for a source that was never committed. V(unsigned) gives both images no
+          signature and no statement, and says so.
+        choices: [signed, unsigned]
+        default: signed
+        version_added: 0.1.0
       image_order_dir:
         type: str
         description: Only order the missing images, as O(slipway.platform.image_build#module:order_dir) does.

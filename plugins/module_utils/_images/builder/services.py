@@ -137,6 +137,15 @@ class Result:
     built: list[str]
     diff: dict[str, str] = field(default_factory=dict)
     warnings: Sequence[str] = ()
+    to_sign: list[str] = field(default_factory=list)
+    unsigned: list[str] = field(default_factory=list)
+
+    def sorted_for_signing(self, signs_dirty: bool) -> Result:
+        """A signed image names its commit, so one without any is never signed."""
+        committed = {name: image for name, image in self.images.items() if image.revision}
+        signed = {name: image.reference for name, image in committed.items() if signs_dirty or not image.dirty}
+        unsigned = [name for name in self.images if name not in signed]
+        return replace(self, to_sign=list(signed.values()), unsigned=unsigned)
 
     @property
     def changed(self) -> bool:

@@ -24,13 +24,14 @@ def ecr_tags(params: dict[str, Any], check_mode: bool, progress: Progress) -> cr
 
 
 def image_build(params: dict[str, Any], check_mode: bool, progress: Progress) -> services.Result:
+    signs_dirty = params.get("uncommitted") != "unsigned"
     request = _request(params, check_mode, progress)
     if params.get("order_dir") and params.get("built_dir"):
         raise InvalidInput("order_dir and built_dir belong to different jobs: set only one of them")
     if params.get("order_dir"):
         return handover.order(request, params, request.project / params["order_dir"])
     supply = handover.taken(request.project / params["built_dir"]) if params.get("built_dir") else None
-    return services.ensure(request, supply)
+    return services.ensure(request, supply).sorted_for_signing(signs_dirty)
 
 
 def image_order(params: dict[str, Any], check_mode: bool, progress: Progress) -> handover.Filled:
