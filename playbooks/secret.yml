@@ -52,6 +52,7 @@
         domain: "{{ slipway.domain }}"
         resources: "{{ slipway_resources | default([]) }}"
         released: "{{ (release_result | default({})).services | default({}) }}"
+        warn: false
       register: __checkout
       when: slipway.services != slipway_services
 

@@ -11,4 +11,5 @@
     released: "{{ (release_result | default({})).services | default({}) }}"
     gateway: "{{ __slipway_gateway.found | default(omit) }}"
     reserved: "{{ slipway.reserved }}"
+    warn: "{{ slipway.run.advises }}"
   register: __slipway_score

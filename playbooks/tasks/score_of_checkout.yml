@@ -7,4 +7,5 @@
     namespace: "{{ slipway_namespace }}"
     resources: "{{ slipway_resources | default([]) }}"
     released: "{{ (release_result | default({})).services | default({}) }}"
+    warn: false
   register: __slipway_score

@@ -37,6 +37,11 @@ options:
     description: A team's own gateway, as C(found) of M(slipway.platform.gateway_info). A service that asks for more than it can do is a mistake.
     type: dict
     version_added: 0.1.0
+  warn:
+    description: Whether to return the warnings about the files. Mistakes fail in any case.
+    type: bool
+    default: true
+    version_added: 0.1.0
   reserved:
     description: Names that no service may take, each with a description of its owner.
     type: dict

@@ -186,3 +186,10 @@ def test_a_verb_that_only_reads_takes_no_lease_and_saves_nothing() -> None:
 def test_a_store_that_is_away_fails_only_some_runs(stage: str, applies: bool, pulls: bool) -> None:
     runs = [Environment("local", slipway_stage=stage, slipway_tree=tree) for tree in ({}, {"path": "config"})]
     assert [run.of("slipway.run.must_save") for run in runs] == [applies, pulls]
+
+
+@pytest.mark.parametrize(("stage", "warns"), [("build", True), ("promote", True), ("secret", False), ("backup", False)])
+def test_only_a_run_that_applies_score_yaml_repeats_its_warnings(stage: str, warns: bool) -> None:
+    [task] = load_yaml(PLAYBOOKS / "tasks/score.yml")
+    wanted = task["slipway.platform.score_info"]["warn"].strip("{} ")
+    assert Environment("local", slipway_stage=stage).of(wanted) is warns

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +24,7 @@ def score_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> 
     info = gather(params["services"], *place, *inventory, reserved=params["reserved"])
     for line in processes.next_runs(info.services, utc_now()) if check_mode else ():
         progress(line)
-    return info
+    return info if params["warn"] else replace(info, warnings=[])
 
 
 def _domain_of_router(path: Path) -> str:

@@ -33,6 +33,7 @@ class Stage:
     # People below admin may begin it, with the published state. It takes SLIPWAY_KUBECONFIG.
     any_role: bool = False
     lists_plans: bool = False  # it reads the waiting promotions
+    advises: bool = False  # it applies score.yaml, so it shows the warnings about that file
     titled: bool = True  # the page of a run shows the stage's name, and not that of the play
 
 
@@ -42,13 +43,13 @@ _REPORT = replace(_QUICK, opening=("inventory", "returned", "check_page"), any_r
 
 STAGES: Mapping[str, Stage] = {
     # It may have no cluster yet. The next stage saves the CA and the images.
-    "build": Stage(ending=("save_results",), makes_cluster=True),
-    "provision": Stage(ending=("save_results", "applied", "save_state"), makes_cluster=True),
-    "deploy": Stage(writes_tree=True),
+    "build": Stage(ending=("save_results",), makes_cluster=True, advises=True),
+    "provision": Stage(ending=("save_results", "applied", "save_state"), makes_cluster=True, advises=True),
+    "deploy": Stage(writes_tree=True, advises=True),
     "rebuild": Stage(ending=("save_results", "rebuild/finish"), makes_cluster=True),
     "guests": Stage(ending=("save_results", "save_state"), unsaved="warns", roles=("ingress",)),
     # A store that is away must not fail a release that serves.
-    "promote": Stage(unsaved="warns", roles=("release",), writes_tree=True, signs="environment"),
+    "promote": Stage(unsaved="warns", roles=("release",), writes_tree=True, signs="environment", advises=True),
     # It wakes the environment around its release, so that the version which it removes never starts.
     "rollback": Stage(unsaved="warns", asleep="goes on"),
     # Schedules run these all night. No rollout sleeps, and a renewal wakes the environment itself.
@@ -59,7 +60,7 @@ STAGES: Mapping[str, Stage] = {
     "backup": Stage(unsaved="fails"),
     **dict.fromkeys(("clone", "delete", "load", "restore", "rotate"), Stage()),
     # These change no secret and no release. The next run that saves takes their statements and records along.
-    "render": Stage(ending=(), roles=("release",)),
+    "render": Stage(ending=(), roles=("release",), advises=True),
     "verify": Stage(ending=()),
     "drain": Stage(ending=(), asleep="goes on"),
     "drill": Stage(ending=(), asleep="wakes"),
@@ -84,4 +85,4 @@ STAGES: Mapping[str, Stage] = {
 
 def stage(name: str) -> Stage:
     """Return the row of a stage. A play outside the collection's playbooks gets the default one."""
-    return STAGES.get(name, Stage())
+    return STAGES.get(name, Stage(advises=True))

@@ -98,6 +98,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "roles": list(TAKES),
         "validates": run.validates(environment),
         "builds": run.builds,
+        "advises": run.row.advises,
         "uses_cluster": run.uses_cluster,
         "needs_lease": run.needs_lease(settings),
         "must_save": run.must_save(environment),
