@@ -10,15 +10,18 @@ short_description: Promote container images by digest, with their signatures and
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
-  - Points tags of a destination repository at the digest of a source image, in the same or another registry. The module uses the OCI distribution API
-    directly and needs no daemon or other program.
-  - Copies multi-platform images completely and byte for byte. Within a registry, blobs are mounted. Between registries, they are streamed with constant
-    memory use, and interrupted transfers are resumed.
-  - Copies OCI referrers (of the image, its platform images and other referrers) and cosign's tags (C(.sig), C(.att), C(.sbom)) first. The destination tag is
-    set last and then read back, for up to 15 seconds if the registry shows writes late.
-  - Existing tags are not moved unless you allow it. Nothing is deleted.
-  - Promotes all images in parallel over a shared connection pool. If an image fails, the others continue, and the task fails at the end.
-  - The module runs on the controller.
+  - Points tags of a destination repository at the digest of a source image, in the same or another registry. List them
+    in O(images). Existing tags are not moved unless you allow it. Nothing is deleted.
+notes:
+  - C(docs/deliver/image-promote.md) is the guide.
+  - The module runs on the controller. It uses the OCI distribution API directly and needs no daemon or other program.
+  - Copies multi-platform images completely and byte for byte. Within a registry, blobs are mounted. Between registries,
+    they are streamed with constant memory use, and interrupted transfers are resumed.
+  - Copies OCI referrers (of the image, its platform images and other referrers) and cosign's tags (C(.sig), C(.att),
+    C(.sbom)) first. The destination tag is set last and then read back, for up to 15 seconds if the registry shows
+    writes late.
+  - Promotes all images in parallel over a shared connection pool. If an image fails, the others continue, and the task
+    fails at the end.
 requirements:
   - Only ansible-core. A registry of ECR needs boto3 >= 1.40.
 extends_documentation_fragment: [slipway.platform.registry_access, slipway.platform.controller]

@@ -53,6 +53,15 @@ def test_ansible_finds_each_playbook_and_inventory_in_a_new_project(tmp_path) ->
         assert "playbook: " in user.types("ansible-playbook", "--syntax-check", "-i", inventory, *sorted(names), folder="shop")
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("module", ["certificate_expiry_info", "image_promote"])
+def test_ansible_doc_begins_the_options_in_the_upper_half_of_the_first_screen(module: str, tmp_path: Path) -> None:
+    collections = f"ANSIBLE_COLLECTIONS_PATH={CHECKOUT / 'collections'}"
+    shown = User(tmp_path).types("env", collections, "ansible-doc", f"slipway.platform.{module}")
+    upper_half = shown.splitlines()[:12]  # of a terminal with 24 lines
+    assert any("OPTIONS" in line for line in upper_half), "move the details of the description to notes"
+
+
 def test_runbooks_name_no_file_that_only_a_checkout_has() -> None:
     assert [page.name for page in CHECKOUT.glob("docs/runbooks/*.md") if "playbooks/" in page.read_text()] == []
 
