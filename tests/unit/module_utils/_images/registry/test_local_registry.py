@@ -209,6 +209,14 @@ def test_a_registry_is_made_from_nothing(machine: Machine) -> None:
         assert "--user=65532:65532 --cap-drop=all --security-opt=no-new-privileges --read-only" in run
 
 
+def test_podman_gets_the_absolute_path_of_a_relative_folder(machine: Machine, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    machine.ensure(path=Path("own"), data_dir=Path("own/data"))
+    words = [str(word) for call in machine.load()["calls"] for word in call]
+    folders = {word.removeprefix("--volume=").partition(":")[0] for word in words if word.startswith("--volume=")}
+    assert folders == {str(tmp_path / "own" / name) for name in ("push", "pull", "data")}
+
+
 def test_a_stopped_container_is_started_and_an_outdated_one_replaced(machine: Machine) -> None:
     machine.ensure()
     assert machine.ensure(check_mode=True) == ["start registry-push", "start registry"]
