@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 from support import aws
+from support.documents import role_example
 from support.eks import Account
 from support.eks_role import Run, Site
 from support.eks_role import site as made
@@ -49,6 +50,17 @@ def succeeded(run: Run) -> Run:
 
 def subjects(site: Site, path: str) -> list[str]:
     return [each["name"] for each in site.kube.objects[f"{BINDINGS}/{path}"]["subjects"] if "name" in each]
+
+
+def test_the_example_in_the_readme_creates_and_removes_a_cluster(site: Site) -> None:
+    site.aws.client("iam").create_role(RoleName="Team", AssumeRolePolicyDocument="{}")
+
+    site.run_play(role_example("eks"))
+    assert site.eks.describe_cluster(name="slipway-demo")["cluster"]["status"] == "ACTIVE"
+    assert subjects(site, "namespaces/shop/rolebindings/slipway:developers") == ["slipway:developers:shop"]
+
+    site.run_play(role_example("eks"), "-e", "eks_state=absent")
+    assert site.eks.list_clusters()["clusters"] == []
 
 
 def test_a_cluster_of_auto_mode(site: Site) -> None:

@@ -64,3 +64,9 @@ def commands() -> tuple[Command, ...]:
 def calls(program: str, page: str = "") -> list[list[str]]:
     """The arguments of each call of a program, on one page or all."""
     return [words[1:] for command in commands() if page in ("", command.page) for words in command.parts if words[0] == program]
+
+
+def role_example(role: str) -> str:
+    """Return the play in a role's README. molecule/shared/example.yml takes the same block, the first."""
+    readme = (CHECKOUT / "roles" / role / "README.md").read_text()
+    return readme.split("```")[1].removeprefix("yaml\n")

@@ -102,6 +102,20 @@ class Site:
         writes = [f"{call.service} {call.operation}" for call in self.aws.log if call.write]
         return Run(result, done.stdout, Counter(call.operation for call in self.aws.log), writes + self.kube.writes())
 
+    def run_play(self, play: str, *arguments: str) -> str:
+        """Run a user's own play in the folder, and return its output."""
+        (self.folder / "play.yml").write_text(play)
+        done = ansible_playbook(
+            *HERE,
+            "play.yml",
+            *arguments,
+            environ=self.aws.environ,
+            meanwhile=self._pass,
+            folder=self.folder,
+        )
+        assert done.returncode == 0, done.stdout
+        return done.stdout
+
     def _pass(self) -> None:
         with self.aws.simulator.lock:
             self.aws.clock.advance(20)
