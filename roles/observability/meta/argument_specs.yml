@@ -69,7 +69,7 @@ argument_specs:
         type: dict
         default: {}
       observability_services_namespace:
-        description: Namespace of the services.
+        description: Namespace of the services. Required unless O(observability_profile=off).
         type: str
         default: ""
       observability_metrics:

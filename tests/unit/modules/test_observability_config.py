@@ -47,6 +47,7 @@ def test_the_example(services: dict[str, Any], check: bool) -> None:
         ({"metrics": {"postgres": [{"namespace": "a;b", "service": "b", "port": 1}]}}, "metrics.postgres[0].namespace: `a;b` is not the name"),
         ({"metrics": {"postgres": [{"namespace": "a", "service": "b", "port": 1, "path": "metrics"}]}}, "is not a path; write for example /metrics"),
         ({"services": {"hello": {"name": "hello"}}}, "services.hello: `source` is missing; pass the return value `services` of score_info"),
+        ({"namespace": ""}, "namespace is empty: for the role, set observability_services_namespace"),
         ({"sample_limit": 0}, "sample_limit: 0"),
         ({"hostnames": ["hello.localhost"]}, "gateway_address: `` is not an address; write for example gateway.ingress.svc:8443"),
         ({"receivers": [{"name": "a", "type": "webhook", "url": "https://me:secret-word@x.example"}]}, "`url` contains a login; store the token as `secret`"),

@@ -81,6 +81,8 @@ class MonitoredEnvironment:
 
 def monitored(params: Mapping[str, Any]) -> MonitoredEnvironment:
     """Convert the module's options. Raise ``InvalidInput`` with the place of an invalid value."""
+    if not params["namespace"]:
+        raise InvalidInput("namespace is empty: for the role, set observability_services_namespace")
     for option in ("namespace", "monitoring_namespace"):
         _name(option, params[option])
     if params["sample_limit"] < 1:
