@@ -154,6 +154,7 @@ suites:
       - tests/unit/module_utils/_operations/sleep
       - tests/unit/module_utils/_operations/verify
       - tests/unit/module_utils/_ui/cli
+      - tests/unit/roles/test_examples.py
       - tests/unit/roles/test_ingress*.py
       - tests/unit/roles/test_pods.py
       - tests/unit/roles/test_postgres*.py
@@ -223,20 +224,24 @@ suites:
   amqp: {scenario: amqp, cost: 90} # measured
   backup: {scenario: backup, cost: 20} # measured
   charts: {scenario: charts, cost: 28} # measured
-  eks: {scenario: eks, cost: 44} # measured
-  image: {scenario: image, cost: 111} # measured
-  ingress: {scenario: ingress, cost: 225} # measured
+  eks: {scenario: eks, reads: [roles/eks/README.md], cost: 90}
+  image: {scenario: image, reads: [roles/image/README.md], cost: 145}
+  ingress: {scenario: ingress, reads: [roles/ingress/README.md], cost: 275}
   ingress_aws: {scenario: ingress_aws, cost: 81} # measured
   mysql: {scenario: mysql, cost: 42} # measured
-  observability: {scenario: observability, cost: 54, fresh: 400} # measured; compiles metrics-server
-  postgres: {scenario: postgres, cost: 195} # measured
+  observability:
+    scenario: observability
+    reads: [roles/observability/README.md]
+    cost: 125
+    fresh: 400 # compiles metrics-server
+  postgres: {scenario: postgres, reads: [roles/postgres/README.md], cost: 240}
   postgres_aws: {scenario: postgres_aws, cost: 72} # measured
   redis: {scenario: redis, cost: 24} # measured
-  registry: {scenario: registry, cost: 34} # measured
+  registry: {scenario: registry, reads: [roles/registry/README.md], cost: 50}
   registry_aws: {scenario: registry_aws, cost: 37} # measured
   release: {scenario: release, cost: 142} # measured
   s3: {scenario: s3, cost: 49, fresh: 300} # measured; compiles the server
-  secrets: {scenario: secrets, cost: 41} # measured
+  secrets: {scenario: secrets, reads: [roles/secrets/README.md], cost: 55}
   secrets_aws: {scenario: secrets_aws, cost: 37} # measured
   kind-packages:
     scenario: kind
@@ -301,7 +306,8 @@ suites:
   # --- suites with a make target
   playbooks:
     command: make playbooks
-    cost: 1298 # measured
+    reads: [roles/eks/README.md]
+    cost: 1320
   recipes:
     command: pytest -q --numprocesses=0 tests/recipes -k manual
     reads: [docs/services/own-application.md]

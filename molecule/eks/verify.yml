@@ -79,6 +79,38 @@
             argv: "{{ __kubectl + ['delete', 'persistentvolumeclaim/shared', '--ignore-not-found'] }}"
           changed_when: true
 
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: eks
+          needs: []
+          # The simulated AWS has only one real cluster, so the example changes that of the scenario.
+          # tests/playbooks/test_eks.py runs it in an empty account.
+          inputs:
+            eks_name: "{{ eks_result.name }}"
+            eks_environment: molecule
+            eks_default_storage_class: false
+            eks_shared_storage: true
+          ask:
+            - "{{ ansible_playbook_python }}"
+            - "{{ playbook_dir }}/files/as_team.py"
+            - "{{ molecule_aws }}"
+            - Team
+            - "{{ slipway_state_dir }}/bin/kubectl"
+            - --kubeconfig=.slipway/demo/eks.kubeconfig
+            - auth
+            - can-i
+            - create
+            - deployments
+            - --namespace=shop
+          says: "^yes"
+          undo:
+            eks_endpoint_public_cidrs: []
+            eks_access: [{principal_arn: "{{ molecule_team }}", role: developer, namespaces: [eks-verify]}]
+          namespaces: [shop]
+
     - name: Remove the team's access
       tags: deep
       slipway.platform.eks_access_entry:

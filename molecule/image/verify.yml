@@ -46,3 +46,23 @@
             path: "{{ __place.path }}"
             state: absent
           changed_when: false
+
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: image
+          needs: [registry]
+          files:
+            - ["{{ playbook_dir }}/files/notes/Containerfile", services/shop/Containerfile]
+            - ["{{ playbook_dir }}/files/notes/notes.py", services/shop/notes.py]
+            - ["{{ playbook_dir }}/files/notes/requirements.lock", services/shop/requirements.lock]
+          ask:
+            - ansible
+            - localhost
+            - --module-name=slipway.platform.image_info
+            - >-
+              --args=images={{ registry_result.host }}/shop tags=true
+              ca_file=.slipway/demo/tls/ca.crt auth_file=.slipway/demo/registry/auth.json
+          says: '"tags": \[\s+"'

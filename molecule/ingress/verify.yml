@@ -123,3 +123,26 @@
         name: echo
         namespace: routes
         definitions: []
+
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: ingress
+          needs: [registry, kind]
+          inputs:
+            ingress_namespace: ingress-example
+            ingress_http_node_port: 30380
+            ingress_https_node_port: 30743
+            ingress_gateway_api: false
+            ingress_drain_seconds: 1 # for a quick removal
+          ask:
+            - "{{ slipway_state_dir }}/bin/kubectl"
+            - --kubeconfig=.slipway/demo/kubeconfig
+            - wait
+            - --namespace=ingress-example
+            - --for=condition=Programmed
+            - gateway/gateway
+          says: condition met
+          namespaces: [shop, ingress-example]

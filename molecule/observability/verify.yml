@@ -65,3 +65,20 @@
       ansible.builtin.assert:
         that: __left.stdout_lines | sort == ['persistentvolumeclaim/data-logs-0', 'persistentvolumeclaim/data-metrics-0']
         quiet: true
+
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: observability
+          needs: [registry, kind]
+          ask:
+            - "{{ slipway_state_dir }}/bin/kubectl"
+            - --kubeconfig=.slipway/demo/kubeconfig
+            - rollout
+            - status
+            - --namespace=observability
+            - deployment/front
+          says: successfully rolled out
+          undo: {observability_profile: "off"}

@@ -113,3 +113,26 @@
         services: [tasks]
         reread: 5
         restart: 5
+
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: postgres
+          needs: [registry, kind]
+          swaps: {postgres.postgres.svc: postgres.postgres-example.svc}
+          inputs: {postgres_namespace: postgres-example, postgres_store_namespace: slipway-secrets-example}
+          ask:
+            - "{{ slipway_state_dir }}/bin/kubectl"
+            - --kubeconfig=.slipway/demo/kubeconfig
+            - exec
+            - --namespace=postgres-example
+            - --container=postgres
+            - postgres-0
+            - --
+            - psql
+            - --username=postgres
+            - --list
+          says: shop_db
+          namespaces: [shop, postgres-example, slipway-secrets-example]

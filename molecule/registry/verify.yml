@@ -51,3 +51,19 @@
         argv: "{{ __ask + ['read'] + __doors }}"
       environment: *collections
       changed_when: false
+
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: registry
+          needs: []
+          inputs:
+            registry_name: slipway-molecule-example-registry
+            registry_network: slipway-molecule-example
+            registry_port: 5105
+            registry_pull_port: 5106
+          ask: [curl, --silent, --noproxy, localhost, --cacert, .slipway/demo/tls/ca.crt, "https://localhost:5105/v2/"]
+          says: UNAUTHORIZED
+          undo: {registry_state: absent}

@@ -74,3 +74,20 @@
       changed_when: false
       register: __may
       failed_when: __may.stdout != 'no'
+
+    - name: Check the example in the role's README
+      tags: deep
+      ansible.builtin.include_tasks: ../shared/example.yml
+      vars:
+        example:
+          role: secrets
+          needs: [kind]
+          inputs: {secrets_store_namespace: slipway-secrets-example}
+          ask:
+            - "{{ slipway_state_dir }}/bin/kubectl"
+            - --kubeconfig=.slipway/demo/kubeconfig
+            - describe
+            - --namespace=shop
+            - secret/shop-session
+          says: 'value: +48 bytes'
+          namespaces: [shop, slipway-secrets-example]
