@@ -36,6 +36,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import record as recording
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Saved
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.sent import without_derived
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.share import Shared
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
@@ -121,7 +122,9 @@ def _provisions(params: Mapping[str, Any]) -> plan.Provisions | None:
     if not given:
         return None
     change = settings.pending(documents.Store.of(params["store"]), given["settings"])
-    return plan.Provisions("\n".join(change), str(Digest.of(canonical(given["settings"]))), str(Digest.of(canonical(given["services"]))))
+    of_settings = Digest.of(canonical(given["settings"]))
+    of_services = Digest.of(canonical(without_derived(given["services"])))
+    return plan.Provisions("\n".join(change), str(of_settings), str(of_services))
 
 
 def ended(params: Mapping[str, Any]) -> Callable[[plan.Plan], bool]:

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, PLAN, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import objects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_EFFECT, SECRET_VERSIONS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 
@@ -76,7 +76,7 @@ def _documents(entry: Mapping[str, Any], side: str) -> Iterator[tuple[str, Any]]
         documents = [objects.plain(each, where) for one in read for each in (one if isinstance(one, list) else [one]) if each is not None]
     except InvalidInput:  # a file of a tree may be any text, also a damaged one that the release replaces
         documents = [str(given)]
-    yield from ((title_of(each), _timeless(each)) for each in documents if _is_manifest(each))
+    yield from ((title_of(each), _timeless(without_derived(each))) for each in documents if _is_manifest(each))
     if others := [each for each in documents if not _is_manifest(each)]:
         yield where, others
 
@@ -87,6 +87,15 @@ def _read(text: str, where: str) -> list[Any]:
 
 def _is_manifest(value: Any) -> bool:
     return isinstance(value, dict) and "kind" in value and isinstance(value.get("metadata"), dict) and "name" in value["metadata"]
+
+
+def without_derived(value: Any) -> Any:
+    """Leave out the digest of a migration's effect. It follows from the rest, and plans of earlier releases lack it."""
+    if isinstance(value, list):
+        return [without_derived(item) for item in value]
+    if not isinstance(value, dict):
+        return value
+    return {key: without_derived(item) for key, item in value.items() if key != MIGRATION_EFFECT}
 
 
 def _timeless(value: Any) -> Any:

@@ -193,6 +193,16 @@ def test_each_open_gate_has_its_command(gate, code, command):
     assert f"{gate}  {command}\n" in said
 
 
+def test_a_plan_of_a_release_that_knew_no_effect_of_migrations_keeps_its_hash():
+    def identified(annotations):
+        job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "migrate", "annotations": annotations}}
+        return sent.identify([{"before": [], "after": json.dumps([job])}])
+
+    earlier = {"slipway.platform/migration-files": "a"}
+    assert identified(earlier | {"slipway.platform/migration-effect": "b"}) == identified(earlier)
+    assert identified({"slipway.platform/migration-files": "b"}) != identified(earlier)
+
+
 def test_a_soak_that_has_ended_leads_to_the_version_that_runs():
     assert ending(("soak", "replaced", "")).endswith("soak  ./slipway stage status")
 
