@@ -25,15 +25,17 @@ _raw:
   type: bool
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible import constants
 from ansible.plugins.lookup import LookupBase
+from ansible.utils.display import Display
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import hosts
 
 # Ansible asks for each host in turn. To read all hosts each time would take minutes for a large inventory.
 _ACTING: dict[tuple[str, ...], frozenset[str]] = {}
+_SOURCES = tuple(f"certificates_{kind}" for kind in ("files", "endpoints", "kubernetes", "cluster", "aws"))
 
 
 class LookupModule(LookupBase):
@@ -45,7 +47,18 @@ class LookupModule(LookupBase):
             return [True]
         if names not in _ACTING:
             _ACTING[names] = hosts.acting([_host(name, variables["hostvars"][name]) for name in names])
+            if variables.get("slipway_stage") == "certificates":
+                _warn_of_unread_sources({name: variables["hostvars"][name] for name in names}, _ACTING[names])
         return [variables["inventory_hostname"] in _ACTING[names]]
+
+
+def _warn_of_unread_sources(hostvars: Mapping[str, Mapping[str, Any]], acting: Collection[str]) -> None:
+    """A group of servers may list certificates in a variable that only the acting host reads."""
+    for source in _SOURCES:
+        read = [None, [], *(hostvars[name].get(source) for name in acting)]
+        if unread := [name for name, own in hostvars.items() if own.get(source) not in read]:
+            advice = f"set it for {min(acting)}, or use certificates_host_files for the files of a server"
+            Display().warning(f"{source} of {unread[0]} has no effect: {advice}")
 
 
 def _host(name: str, own: Mapping[str, Any]) -> hosts.Host:

@@ -70,15 +70,16 @@ class VisitingAction(CoreAction):
             result = self._execute_module(module_name=_MODULE, module_args=arguments, task_vars=variables)
         except AnsibleConnectionFailure as error:
             self._forget_temporary_folder()
-            raise Unreachable(_short(error.message)) from None
+            raise Unreachable(_short(error.message or str(error))) from None
         except AnsibleError as error:  # such as a missing password for become
-            raise CommandFailed(_short(error.message)) from None
+            raise CommandFailed(_short(error.message or str(error))) from None
         finally:
             self._task.environment = given
         self._facts = result.get("ansible_facts", {})  # the Python that Ansible has discovered
         if "answer" not in result:
             output = result.get("module_stderr") or result.get("module_stdout") or ""
-            raise CommandFailed(_short(f"{result.get('msg', '')} {output[-_LONGEST_REASON // 2 :]}"))
+            # Ansible's own message only says that the output is no JSON.
+            raise CommandFailed(_short(output[-_LONGEST_REASON:].strip() or str(result.get("msg", ""))))
         return str(result["answer"])
 
     def _forget_temporary_folder(self) -> None:
