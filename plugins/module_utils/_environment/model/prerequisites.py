@@ -36,6 +36,8 @@ def of(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
     listed += _of_backups(settings, run, roles)
     if run.stage in _OF_SITE:
         return [*listed, *_of_keys(environment, run, roles, value)]
+    if run.promotes and settings.on_aws:
+        listed.append(Prerequisite("promotion_policy", True, {"signed": True}, promotion_settings.policy(value)))
     return [prerequisite for prerequisite in listed if prerequisite.used]
 
 
