@@ -10,8 +10,8 @@ options:
     description:
       - Path of a kubeconfig, several paths joined by colons, or its content as a dictionary. A module that supports
         check mode before a first run also takes a file that does not exist yet.
-      - Without it, the variables C(K8S_AUTH_KUBECONFIG), C(K8S_AUTH_HOST) and so on fill the options of the cluster.
-        Then C(KUBECONFIG) counts, then C(~/.kube/config), and then the account of the pod in which Ansible runs.
+      - The variables C(K8S_AUTH_KUBECONFIG), C(K8S_AUTH_HOST) and so on fill the options of the cluster, except in
+        Slipway's own roles. Then C(KUBECONFIG) counts, then C(~/.kube/config), and then the account of the pod in which Ansible runs.
     type: path
   context: {description: Context of the kubeconfig. The default is its current one., type: str}
 """

@@ -12,18 +12,24 @@ attributes:
     support: full
     description:
       - Runs on the controller. In a play for another host, it does so with a warning, unless the task has C(delegate_to=localhost).
-      - Hosts that give it the same options take turns, so the first makes the change, and the others find it made.
+      - Hosts take turns, so the first makes the change, and the others find it made.
   files:
     support: full
     description:
       - A relative path counts from the working folder. If nothing is there, it counts from the role or the playbook, or their folder C(files).
-      - Keys, certificates, logins and secrets may be in files that ansible-vault has encrypted.
+      - Keys, certificates, logins, secrets and manifests may be in files that ansible-vault has encrypted.
   environment:
     support: full
     description:
       - The variables of play, block and task hold for the module and for the programs that it starts, and in paths such as C($KUBECONFIG).
       - The innermost level that names an identity on AWS (a key, a profile, a role with a web identity) replaces the outer ones, also the shell's session
         token. A proxy replaces its other spelling, too. An option such as C(profile) goes before all variables.
+  module_defaults:
+    support: partial
+    description:
+      - A module for AWS or for a cluster also takes its connection from C(group/aws) or C(group/k8s), and their full names.
+      - It can't impersonate, and lacks the options C(username), C(password), C(no_proxy) and C(aws_config). Set the variable C(NO_PROXY) instead.
+        Certificates of AWS are always verified.
   become:
     support: none
     description: >-

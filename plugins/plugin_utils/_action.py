@@ -10,7 +10,7 @@ import os
 import signal
 import sys
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from copy import deepcopy
 from pathlib import Path
 from typing import Any, ClassVar
@@ -162,7 +162,9 @@ class CoreAction(ActionBase):
         wrong = [*_numbers.misread(self.argument_spec, self._task.args), *_numbers.among(inputs(self._task, variables))]
         if wrong:
             return {"failed": True, "msg": printable("; ".join(wrong), lines=True)}
-        self._task.args = untagged(self._task.args)
+        is_shipped = hasattr(self._task, "get_path") and _habits.is_in_collection(self._task.get_path().rpartition(":")[0])
+        arguments = _habits.with_group_defaults(self.argument_spec, self._task.args, self._group_defaults, is_shipped)
+        self._task.args = untagged(arguments)
         checked = self._validated()
         if checked.error_messages:
             return {"failed": True, "msg": printable(mistakes(self.argument_spec, checked), lines=True)}
@@ -171,12 +173,19 @@ class CoreAction(ActionBase):
         fence.RUN.check(writes=False)
         modules.RUN.execute = lambda name, options: self._other_module(name, options, variables)
         search_path = variables.get("ansible_search_path", ())
-        options = checked.validated_parameters | _habits.kubeconfig_content(self.argument_spec, self._task.args)
-        habits = _habits.applied(self.argument_spec, options, search_path, self._loader)
+        options = _habits.kubeconfig_content(self.argument_spec, self._task.args, checked.validated_parameters)
+        habits = _habits.applied(self.argument_spec, options, search_path, self._loader, is_shipped)
         progress = _hide if getattr(self._task, "no_log", False) else _show
         with _turns.taken(self._task, variables), habits as params:
             result = to_json(self.work(params, self._task.check_mode, progress))
         return result | {"diff": []} if self.diff_if_shown and not self._task.diff else result
+
+    def _group_defaults(self, groups: Collection[str]) -> dict[str, Any]:
+        """As in Ansible, an inner level replaces all that an outer one gives to the same group."""
+        levels = getattr(self._task, "module_defaults", None) or ()
+        by_key = {key: defaults for level in levels for key, defaults in level.items()}
+        given = [by_key[f"group/{group}"] for group in groups if f"group/{group}" in by_key]
+        return {name: value for defaults in given for name, value in self._templar.template(defaults).items()}
 
     def _validated(self) -> ValidationResult:
         """Ansible fills the default of an option with suboptions in place, so it gets a copy of the spec."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
@@ -19,6 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.collection 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import named
 
+Environ = Mapping[str, str]
+
 _VAULT = b"$ANSIBLE_VAULT;"
 # Programs are searched in PATH, and a service's source in its project.
 _NOT_FROM_THE_PLAYBOOK = ("helm", "kind", "kubectl", "kubectl_link", "vmalert", "source", "services.source")
@@ -27,6 +29,8 @@ _ONLY_READ = ("_file", "_files", "_cert", "client_key", "secret_files.path", "se
 _KEPT = ("tls.", "registries.", "login.", "kubernetes.kubeconfig", "cluster.kubeconfig")
 _CLUSTER_LISTS = ("kubernetes", "cluster")
 """The options of a module that reads several clusters."""
+_AWS_GROUPS = ("aws", "ansible.builtin.aws", "amazon.aws.aws")
+_K8S_GROUPS = ("k8s", "ansible.builtin.k8s", "kubernetes.core.k8s")
 _OF_ACCOUNT = ("region", "profile", "endpoint_url", "endpoint_urls")
 _OF_AWS = {
     "access_key": "AWS_ACCESS_KEY_ID",
@@ -42,29 +46,102 @@ def applied(
     params: dict[str, Any],
     search_path: Sequence[str],
     loader: Any,
+    is_shipped: bool = False,
 ) -> Iterator[dict[str, Any]]:
-    """Yield the options for the core. Files that are made for it are private, and go afterwards."""
+    """Yield the options for the core. Files that are made for it are private, and go afterwards.
+
+    ``is_shipped``: the task is Slipway's own. A forgotten variable must not lead it away from its environment's cluster.
+    """
     with ExitStack() as stack:
         files = _Files(search_path, loader, stack)
         aliases = {alias for option in spec.values() for alias in option.get("aliases", ())}
         plain = files.within(spec, {name: value for name, value in params.items() if name not in aliases}, "")
-        plain = _with_clusters(spec, plain, files)
+        environ = {name: value for name, value in os.environ.items() if not (is_shipped and name.startswith("K8S_AUTH_"))}
+        plain = _with_clusters(spec, plain, files, environ)
         if "secret_key" in spec:
             stack.enter_context(variables.applied([_aws_variables(spec, plain)]))
             plain = _with_accounts(spec, plain)
         yield plain
 
 
-def kubeconfig_content(spec: Mapping[str, Any], arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the option ``kubeconfig`` if it is a dictionary, which the validation of a path turns into a text."""
-    given = arguments.get("kubeconfig")
-    return {"kubeconfig": given} if _cluster_options(spec) and isinstance(given, Mapping) else {}
+def kubeconfig_content(
+    spec: Mapping[str, Any],
+    arguments: Mapping[str, Any],
+    validated: Mapping[str, Any],
+) -> dict[str, Any]:
+    """Return the options with each ``kubeconfig`` that is a dictionary. The validation of a path makes it a text."""
+    options = dict(validated)
+    if _cluster_options(spec) and isinstance(arguments.get("kubeconfig"), Mapping):
+        options["kubeconfig"] = arguments["kubeconfig"]
+    for name in _cluster_lists(spec):
+        given = arguments.get(name) or []
+        entries = zip(given if isinstance(given, list) else [given], validated[name] or (), strict=False)
+        options[name] = [_with_content(spec[name]["options"], entry, checked) for entry, checked in entries]
+    return options
+
+
+def _with_content(spec: Mapping[str, Any], given: Any, validated: Mapping[str, Any]) -> dict[str, Any]:
+    return kubeconfig_content(spec, given if isinstance(given, Mapping) else {}, validated)
+
+
+def _cluster_lists(spec: Mapping[str, Any]) -> list[str]:
+    return [name for name in _CLUSTER_LISTS if "api_key" in spec.get(name, {}).get("options", ())]
+
+
+def with_group_defaults(
+    spec: Mapping[str, Any],
+    arguments: Mapping[str, Any],
+    groups: Callable[[Collection[str]], Mapping[str, Any]],
+    is_shipped: bool,
+) -> dict[str, Any]:
+    """Add the connection that ``module_defaults`` gives to the groups of amazon.aws and kubernetes.core.
+
+    No collection can join another's group, but a task must not reach another account or cluster than its neighbours.
+    ``groups`` returns the defaults of some groups.
+    """
+    filled = dict(arguments)
+    if "secret_key" in spec and "region" in spec:
+        filled = _filled(spec, filled, groups(_AWS_GROUPS), (*_OF_AWS, *_OF_ACCOUNT))
+    if is_shipped:
+        return filled
+    if (options := _cluster_options(spec)) and not spec["kubeconfig"].get("only_if_named"):
+        filled = _filled(spec, filled, groups(_K8S_GROUPS), ("kubeconfig", *options))
+    for name in _cluster_lists(spec):
+        if isinstance(filled.get(name), list):
+            defaults = groups((*_K8S_GROUPS, "slipway.platform.k8s"))
+            filled[name] = [_filled_entry(spec[name]["options"], entry, defaults) for entry in filled[name]]
+    return filled
+
+
+def _filled_entry(spec: Mapping[str, Any], entry: Any, defaults: Mapping[str, Any]) -> Any:
+    if not isinstance(entry, Mapping) or entry.keys() & {"kubeconfig", "host"}:
+        return entry
+    return _filled(spec, entry, defaults, ("kubeconfig", *named.OPTIONS))
+
+
+def _filled(
+    spec: Mapping[str, Any],
+    arguments: Mapping[str, Any],
+    defaults: Mapping[str, Any],
+    names: Collection[str],
+) -> dict[str, Any]:
+    """Take the defaults of these options, under any of their aliases, unless the task has the option."""
+    filled = dict(arguments)
+    for name in names:
+        spellings = {name, *spec[name].get("aliases", ())}
+        if not spellings & arguments.keys():
+            filled |= {spelling: defaults[spelling] for spelling in spellings & defaults.keys()}
+    return filled
+
+
+def is_in_collection(path: str) -> bool:
+    """Tell whether a file or folder belongs to Slipway's own roles or playbooks."""
+    return any(Path(path).resolve().is_relative_to(Path(ROOT).resolve() / part) for part in ("playbooks", "roles"))
 
 
 def search_folders(search_path: Sequence[str]) -> list[str]:
     """Return the folders from which a relative path counts: those of the user's roles and playbooks, not Slipway's."""
-    shipped = [Path(ROOT).resolve() / part for part in ("playbooks", "roles")]
-    own = [folder for folder in search_path if not any(map(Path(folder).resolve().is_relative_to, shipped))]
+    own = [folder for folder in search_path if not is_in_collection(folder)]
     return [str(Path(folder, below)) for folder in own for below in ("", "files")]
 
 
@@ -86,7 +163,8 @@ class _Files:
         if isinstance(value, Mapping):  # the content of a kubeconfig
             return value
         path = value if name in _NOT_FROM_THE_PLAYBOOK else self.located(value)
-        return self.decrypted(path, name) if name.endswith(_ONLY_READ) and not name.startswith(_KEPT) else path
+        is_only_read = name == "src" or (name.endswith(_ONLY_READ) and not name.startswith(_KEPT))
+        return self.decrypted(path, name) if is_only_read else path
 
     def located(self, path: str) -> str:
         """Prefer the working folder, as earlier releases did. A file that is nowhere stays there, too."""
@@ -133,37 +211,38 @@ def _cluster_options(spec: Mapping[str, Any]) -> Sequence[str]:
     return ("context",) if {"kubeconfig", "context"} <= spec.keys() else ()
 
 
-def _with_clusters(spec: Mapping[str, Any], params: dict[str, Any], files: _Files) -> dict[str, Any]:
+def _with_clusters(spec: Mapping[str, Any], params: dict[str, Any], files: _Files, environ: Environ) -> dict[str, Any]:
     """Replace each way to name a cluster by the path of a kubeconfig."""
     if not (options := _cluster_options(spec)):
-        lists = [name for name in _CLUSTER_LISTS if "api_key" in spec.get(name, {}).get("options", ())]
-        return params | {name: [_listed_cluster(entry, files) for entry in params[name] or ()] for name in lists}
+        lists = _cluster_lists(spec)
+        return params | {name: [_listed_cluster(entry, files, environ) for entry in params[name] or ()] for name in lists}
     cluster = {name: params[name] for name in ("kubeconfig", *options)}
     if spec["kubeconfig"].get("only_if_named") and not any(cluster.values()):
         return _without(params, options)
-    chosen = _chosen_kubeconfig(cluster, files)
+    chosen = _chosen_kubeconfig(cluster, files, environ)
     return _without(params, options) | {"kubeconfig": _path_of(chosen, files)}
 
 
-def _listed_cluster(entry: Mapping[str, Any], files: _Files) -> dict[str, Any]:
+def _listed_cluster(entry: Mapping[str, Any], files: _Files, environ: Environ) -> dict[str, Any]:
     """``origin`` names the cluster in rows and metrics, since the path of a copy differs in each run."""
-    path = entry["kubeconfig"]
+    path = entry["kubeconfig"] if isinstance(entry["kubeconfig"], str) else ""
     is_changed = any(entry[name] is not None for name in named.OPTIONS if name != "context")
     if path and os.pathsep not in path and not is_changed:  # the core gives a missing file or context its row
         cluster = {"kubeconfig": files.decrypted(path, "kubeconfig"), "context": entry["context"], "origin": path}
     else:
-        chosen = _chosen_kubeconfig(entry, files)
-        default_origin = str(chosen) if isinstance(chosen, Path) else "the default cluster"
+        # Each entry with a kubeconfig is a cluster of its own, so no variable holds for all of them.
+        chosen = _chosen_kubeconfig(entry, files, {} if entry["kubeconfig"] else environ)
+        default_origin = str(chosen) if isinstance(chosen, Path) else str(chosen["current-context"])
         origin = entry["host"] or entry["context"] or path or default_origin
         cluster = {"kubeconfig": _path_of(chosen, files), "origin": origin}
     return _without(entry, named.OPTIONS) | cluster
 
 
-def _chosen_kubeconfig(options: Mapping[str, Any], files: _Files) -> Path | named.Config:
+def _chosen_kubeconfig(options: Mapping[str, Any], files: _Files, environ: Environ) -> Path | named.Config:
     given = options["kubeconfig"]
     if given and isinstance(given, str):
         given = files.decrypted(given, "kubeconfig")
-    return named.kubeconfig({**options, "kubeconfig": given}, os.environ)
+    return named.kubeconfig({**options, "kubeconfig": given}, environ)
 
 
 def _path_of(kubeconfig: Path | named.Config, files: _Files) -> str:
@@ -183,7 +262,8 @@ def _aws_variables(spec: Mapping[str, Any], params: Mapping[str, Any]) -> dict[s
     # Without region beside it, profile is no option of AWS.
     if params["access_key"] and "region" in spec and params["profile"]:
         raise InvalidInput("access_key and profile each name an identity: give one of them")
-    return {variable: params[name] for name, variable in _OF_AWS.items() if params[name]}
+    endpoint = {"AWS_ENDPOINT_URL": os.environ["AWS_URL"]} if os.environ.get("AWS_URL") else {}  # as in amazon.aws
+    return endpoint | {variable: params[name] for name, variable in _OF_AWS.items() if params[name]}
 
 
 def _with_accounts(spec: Mapping[str, Any], params: Mapping[str, Any]) -> dict[str, Any]:

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import fcntl
-import hashlib
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
@@ -16,13 +15,12 @@ from ansible import constants
 
 @contextmanager
 def taken(task: Any, variables: Mapping[str, Any]) -> Iterator[None]:
-    """Hosts that give a module different options still work side by side, and so do those that only read."""
+    """Hosts that only read work side by side. Options tell nothing: two hosts may mean one VPC with other tags."""
     only_reads = task.check_mode or task.action.endswith("_info")
     if only_reads or len(variables.get("ansible_play_batch") or ()) < 2:
         yield
         return
-    work = hashlib.sha256(repr((task.action, task.args)).encode()).hexdigest()
     # Each run has a private folder of its own.
-    with Path(constants.DEFAULT_LOCAL_TMP, f"turn-{work}").open("w") as lock:  # type: ignore[attr-defined]
+    with Path(constants.DEFAULT_LOCAL_TMP, f"turn-{task.action}").open("w") as lock:  # type: ignore[attr-defined]
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield

@@ -10,6 +10,8 @@ import os
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible_collections.slipway.platform.plugins.plugin_utils import _habits
+from ansible_collections.slipway.platform.plugins.plugin_utils._action import spec_of
 from support import actions, aws, kube_api
 from support.playbooks import ansible_playbook
 
@@ -93,10 +95,49 @@ def test_each_way_to_name_a_cluster_reaches_it(module, way, tmp_path, bare):
 def test_rows_of_a_merged_kubeconfig_keep_their_names(tmp_path, bare):
     with kube_api.running() as api:
         cluster = in_the_second_of_two_files(api, tmp_path, bare) | {"nodes": False, "node_roots": []}
-        runs = [actions.run("certificate_expiry_info", cluster=[cluster], kubernetes=[{"context": "test"}] * 2) for _ in "12"]
+        api.faults.append(kube_api.Fault("GET", "/", 403, times=1000))
+        sources = {"cluster": [cluster], "kubernetes": [{"context": "test", "namespaces": [name]} for name in "ab"]}
+        runs = [actions.run("certificate_expiry_info", **sources) for _ in range(2)]
     first, second = ([(row["name"], row["labels"]) for row in run["certificates"]] for run in runs)
     assert first == second
-    assert any("test" in name for name, _labels in first), first
+    assert "test" in {labels.get("cluster") for _name, labels in first}, first
+
+
+def test_a_listed_kubeconfig_may_be_a_dictionary_and_shows_no_token(tmp_path, bare):
+    with kube_api.running() as api:
+        cluster = {"kubeconfig": json.loads(api.kubeconfig(tmp_path).read_text())}
+        result = actions.run("certificate_expiry_info", kubernetes=[cluster], cluster=[cluster | {"nodes": False}])
+    assert (result.get("failed"), bool(api.log), "a-token" in repr(result)) == (None, True, False), result
+
+
+def test_own_tasks_follow_the_groups_and_variables_of_the_other_collections(tmp_path):
+    with kube_api.running() as api, aws.running() as simulated:
+        kubeconfig = json.loads(api.kubeconfig(tmp_path).read_text()) | {"current-context": "none"}
+        (tmp_path / "kubeconfig").write_text(json.dumps(kubeconfig))
+        manifest = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "vaulted"}}
+        (tmp_path / "manifest.yml").write_bytes(VaultLib().encrypt(json.dumps(manifest), VaultSecret(b"invented")))
+        (tmp_path / "phrase").write_text("invented")
+        cluster = {"group/kubernetes.core.k8s": {"kubeconfig": "{{ playbook_dir }}/kubeconfig", "context": "test"}}
+        account = {"group/aws": {"aws_region": simulated.region, "access_key": aws.ACCESS_KEY, "secret_key": aws.SECRET_KEY}}
+        named = {"kubeconfig": "kubeconfig", "name": "shop", "namespace": "shop"}
+        tasks = [
+            {"slipway.platform.k8s_apply": {"name": "shop", "namespace": "shop", "src": ["manifest.yml"]}, "module_defaults": cluster},
+            {"slipway.platform.certificate_expiry_info": {"kubernetes": [{"namespaces": ["vault"]}]}, "module_defaults": cluster},
+            {"slipway.platform.release_info": named, "environment": {"K8S_AUTH_CONTEXT": "test"}},
+            {"slipway.platform.aws_account_info": {}, "module_defaults": account, "environment": {"AWS_URL": simulated.url}},
+        ]
+        done = play(tmp_path, tasks, "--vault-password-file", str(tmp_path / "phrase"))
+        assert (done.returncode, bool(simulated.log)) == (0, True), done.stdout
+    assert "/api/v1/namespaces/shop/configmaps/vaulted" in api.stored()
+    assert any("/namespaces/vault" in line for line in api.log)
+
+
+def test_a_forgotten_variable_leads_no_shipped_task_to_another_cluster(tmp_path, bare):
+    bare.setenv("K8S_AUTH_HOST", "http://other.invalid")
+    spec = spec_of("release_info")
+    options = dict.fromkeys(spec) | {"kubeconfig": str(tmp_path / "kubeconfig")}
+    with _habits.applied(spec, options, [], None, is_shipped=True) as params:
+        assert params["kubeconfig"] == options["kubeconfig"]
 
 
 def test_a_scan_reads_no_cluster_that_it_was_not_given(tmp_path, bare):

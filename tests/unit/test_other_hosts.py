@@ -63,6 +63,6 @@ def test_no_other_host_acts_or_goes_on_after_a_failure(tmp_path, inventory, opti
 
 @pytest.mark.slow
 def test_the_hosts_of_an_own_play_take_turns(tmp_path):
-    authority = {"slipway.platform.local_ca": {"path": str(tmp_path / "tls")}}
+    authority = {"slipway.platform.local_ca": {"path": f"{tmp_path}/{{{{ inventory_hostname[3:] | int * './' }}}}tls"}}  # spelt in five ways
     done = run(tmp_path, "".join(f"web{number} ansible_connection=local\n" for number in range(5)), [[authority]])
     assert (done.returncode, done.stdout.count("changed=1")) == (0, 1), done.stdout

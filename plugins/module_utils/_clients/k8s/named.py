@@ -29,12 +29,15 @@ _POD_ACCOUNT = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 def kubeconfig(options: Mapping[str, Any], environ: Mapping[str, str]) -> Path | Config:
     """Return the file, if a single one says everything, or else the content of a new one.
 
-    A task that names its kubeconfig ignores the variables: a forgotten one must not lead it to another cluster.
+    The variables ``K8S_AUTH_*`` fill the options that are not given.
     """
+    for name in ("K8S_AUTH_IMPERSONATE_USER", "K8S_AUTH_IMPERSONATE_GROUPS"):
+        if environ.get(name):
+            raise InvalidInput(f"{name} is set, but this module can't impersonate: unset it, and use that user's login")
     source = options.get("kubeconfig")
     changes = {name: options[name] for name in OPTIONS if options.get(name) not in (None, "")}
+    changes = dict(_from_variables(environ)) | changes
     if source is None:
-        changes = dict(_from_variables(environ)) | changes
         source = environ.get("K8S_AUTH_KUBECONFIG") or ({} if "host" in changes else _default(environ))
     if isinstance(source, Mapping):
         return _changed(deepcopy(dict(source)), changes)

@@ -49,11 +49,14 @@ def test_the_nearest_source_wins(tmp_path):
         assert reached(tmp_path, options, **environ) == (f"http://{name}.invalid", f"Bearer {token}"), (options, environ)
 
 
-def test_variables_name_a_cluster_only_if_the_task_names_none(tmp_path):
+def test_variables_fill_the_options_that_the_task_lacks(tmp_path):
     environ = {"K8S_AUTH_HOST": "http://host.invalid", "K8S_AUTH_API_KEY": "key"}
     assert reached(tmp_path, {}, **environ) == ("http://host.invalid", "Bearer key")
     own = {"kubeconfig": saved(tmp_path / "own", config("own"))}
-    assert reached(tmp_path, own, **environ) == ("http://own.invalid", "Bearer of-own")
+    assert reached(tmp_path, own, K8S_AUTH_API_KEY="key") == ("http://own.invalid", "Bearer key")
+    assert reached(tmp_path, own | {"api_key": "given"}, **environ) == ("http://host.invalid", "Bearer given")
+    with pytest.raises(InvalidInput, match="can't impersonate"):
+        reached(tmp_path, own, K8S_AUTH_IMPERSONATE_USER="bob")
 
 
 def test_several_files_are_merged_and_keep_their_own_paths(tmp_path):
