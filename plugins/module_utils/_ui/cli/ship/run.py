@@ -1,12 +1,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check a route, and run its steps one after the other. Gather what the gates ask for; wait or stop where they say."""
+"""Run the steps of a route one after the other. Gather what the gates ask for; wait or stop where they say so."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NoReturn
@@ -22,13 +22,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import naming, obstacles, tasks
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.closed import ClosedGate, closed_gates, names_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs, Obstacle
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Obstacle
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Hop, Route
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.steps import STEPS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.tasks import NAME, Remaining, Task
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import interrupted, programs
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments, needs
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.display import Display
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.first_check import Checked, FirstCheck
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.options import Options
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Ran, Runner
 
 PERSON, TIME = 2, os.EX_TEMPFAIL
@@ -41,29 +42,6 @@ _LONGEST_SILENCE = timedelta(minutes=30)
 class _Ended(Exception):
     def __init__(self, status: int) -> None:
         self.status = status
-
-
-@dataclass(frozen=True)
-class Options:
-    """``wait``: also for approvals, and without a limit."""
-
-    service: str = ""
-    requester: str = ""
-    verbose: str = ""
-    wait: bool = False
-    replace: bool = False
-    check: bool = False
-
-    @classmethod
-    def of(cls, given: Mapping[str, str]) -> Options:
-        return cls(
-            service=given.get("service", ""),
-            requester=given.get("requester", ""),
-            verbose=given.get("verbose", ""),
-            wait="wait" in given,
-            replace="replace" in given,
-            check="check" in given,
-        )
 
 
 @dataclass(frozen=True)
@@ -87,7 +65,6 @@ class Shipment:
     runner: Runner
     options: Options
     display: Display
-    _needs: Mapping[str, Needs] = field(default_factory=dict)
     _done_since_wait: set[tuple[str, str]] = field(default_factory=set)
     _last_start: datetime | None = None
     _waited: timedelta = timedelta()
@@ -111,16 +88,14 @@ class Shipment:
         began = self._now()
         self._announce()
         remaining = self._find_remaining()
-        self._read_needs(remaining)
-        keyless_task = obstacles.first_task_without_key(self.route, remaining, self._needs)
-        self._stop_for_obstacles(remaining, keyless_task)
+        checked = self._check(remaining)
         if self.options.check:
             self._list(remaining.tasks)
             return
-        for task in remaining.tasks:
-            if task is keyless_task:
-                self._hand_over(task)
+        for task in checked.own_tasks:
             self._carry_out(task)
+        if checked.missing_key:
+            self._end(PERSON, checked.missing_key.cause, *checked.missing_key.advice)
         final = self.route.hops[-1]
         arrived = f"{final.target.name} has {final.tag} (took {duration(self._now() - began)})."
         self._end(0, *self._closing, arrived, f"Next: ./slipway {final.target.name} status")
@@ -150,52 +125,15 @@ class Shipment:
             self.display.say(f"  {route.first.name} has {route.commit.build} already")
         return remaining
 
-    def _read_needs(self, remaining: Remaining) -> None:
-        """Also note the files that the steps read, for the comparison with the commit."""
-        names = list(dict.fromkeys(task.environment for task in remaining.tasks))
-        self.display.running(f"checking {', '.join(names)}")
-        # The first environment releases the whole checkout.
-        services = {name: "" if name == self.route.first.name else self.options.service for name in names}
-        self._needs = needs.read(self.runner, services)
-        project = self.checkout.project
-        # A gate may ask for a step in the environment before.
-        sessions = [self.runner.sessions[name] for name in {*names, *(hop.source.name for hop in remaining.hops)}]
-        inventories = [project / session.inventory for session in sessions]
-        settings = inputs.of_settings(project, [*inventories, *map(environments.policy_file, sessions)])
-        locks = {(project / known.lock).resolve() for known in self._needs.values() if known.lock}
-        outputs = [(project / path).resolve() for known in self._needs.values() for path in known.outputs]
-        self.checkout = replace(self.checkout, settings=settings | locks, outputs=outputs)
-
-    def _stop_for_obstacles(self, remaining: Remaining, keyless_task: Task | None) -> None:
-        """What only the steps of the next person need does not stop this run."""
-        own_tasks = remaining.tasks[: remaining.tasks.index(keyless_task)] if keyless_task else remaining.tasks
-        own_environments = {"", *(task.environment for task in own_tasks)}
-        every = self._obstacles(remaining)
-        stopping = [obstacle for obstacle in every if obstacle.stops and obstacle.environment in own_environments]
-        if keyless_task and not own_tasks:
-            stopping.append(self._missing_key(keyless_task))
-        for obstacle in every:
-            if obstacle not in stopping:
-                self.display.say(f"  {obstacle.cause}")
-        if stopping:
-            self._stop_at_obstacles("Nothing was shipped:", stopping)
-
-    def _obstacles(self, remaining: Remaining) -> list[Obstacle]:
-        route, hops = self.route, remaining.hops
-        every = [obstacle for name, known in self._needs.items() for obstacle in obstacles.of_needs(route, name, known)]
-        every += obstacles.of_checkout(self.checkout.changes())
-        every += obstacles.of_tests(route, hops, self.untested)
-        if not self.options.replace:
-            every += obstacles.of_lost_commits(route, hops, self._again)
-            every += obstacles.of_approved_plans(route, hops, self._again)
-        return list({obstacle.cause: obstacle for obstacle in every}.values())
-
-    def _missing_key(self, task: Task) -> Obstacle:
-        name = task.environment
-        if key_file := self._needs[name].missing_key:
-            cause = f"This machine lacks the key of {name}, {key_file}."
-            return Obstacle(name, cause, [f"Somebody who has it goes on with: {self._again}"])
-        return Obstacle(name, f"{name} has no key to sign with.", ["Set promotion_signer in its inventory."])
+    def _check(self, remaining: Remaining) -> Checked:
+        self.display.running("checking the environments")
+        checked = FirstCheck(self.route, remaining, self.untested, self.runner, self.options).run(self.checkout)
+        self.checkout = checked.checkout
+        for note in checked.notes:
+            self.display.say(f"  {note.cause}")
+        if checked.stopping:
+            self._stop_at_obstacles("Nothing was shipped:", checked.stopping)
+        return checked
 
     def _list(self, remaining_tasks: Sequence[Task]) -> None:
         self.display.say("", "It would take these steps:")
@@ -344,10 +282,6 @@ class Shipment:
         for obstacle in stopping:
             lines += [f"- {obstacle.cause}", *(f"  {line}" for line in obstacle.advice)]
         self._end(PERSON, *lines, f"Then: {self._again}")
-
-    def _hand_over(self, task: Task) -> NoReturn:
-        obstacle = self._missing_key(task)
-        self._end(PERSON, f"Stopped before {task.title}.", obstacle.cause, *obstacle.advice)
 
     def _stop_for_people(self, waiting: _Waiting, gates: Sequence[ClosedGate]) -> NoReturn:
         lines = [f"{waiting.hop.tag} waits in {waiting.hop.target.name} for: {names_of(gates)}."]

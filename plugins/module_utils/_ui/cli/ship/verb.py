@@ -17,7 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.ro
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.run import Options, Shipment
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.options import Options
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.run import Shipment
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Runner
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import keep

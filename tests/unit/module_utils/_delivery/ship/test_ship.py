@@ -20,7 +20,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sess
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import interrupted, programs
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments, needs
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.display import Display
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.run import Options, Shipment
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.options import Options
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.run import Shipment
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Ran
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report.handover import Handover
 

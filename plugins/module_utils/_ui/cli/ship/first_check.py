@@ -1,0 +1,98 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check a route before its first step, and tell how far this run can go."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import obstacles
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs, Obstacle
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Route
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.tasks import Remaining, Task
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments, needs
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.options import Options
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Runner
+
+
+@dataclass(frozen=True)
+class Checked:
+    """``checkout``: with the files that the steps read. ``notes``: doubts, and what only the next person needs.
+
+    ``own_tasks``: the steps for which this machine has the keys. ``missing_key``: why the others are left.
+    """
+
+    checkout: Checkout
+    stopping: Sequence[Obstacle]
+    notes: Sequence[Obstacle]
+    own_tasks: Sequence[Task]
+    missing_key: Obstacle | None
+
+
+@dataclass(frozen=True)
+class FirstCheck:
+    """``untested``: the services whose score.yaml names no tests."""
+
+    route: Route
+    remaining: Remaining
+    untested: Collection[str]
+    runner: Runner
+    options: Options
+
+    def run(self, checkout: Checkout) -> Checked:
+        known = self._read_needs()
+        checkout = self._with_inputs(checkout, known)
+        keyless_task = obstacles.first_task_without_key(self.route, self.remaining, known)
+        missing_key = self._missing_key(keyless_task, known[keyless_task.environment]) if keyless_task else None
+        tasks = self.remaining.tasks
+        own_tasks = tasks[: tasks.index(keyless_task)] if keyless_task else tasks
+
+        own_environments = {"", *(task.environment for task in own_tasks)}
+        every = self._obstacles(checkout, known)
+        stopping = [obstacle for obstacle in every if obstacle.stops and obstacle.environment in own_environments]
+        notes = [obstacle for obstacle in every if obstacle not in stopping]
+        if missing_key and not own_tasks:
+            stopping.append(missing_key)
+        return Checked(checkout, stopping, notes, own_tasks, missing_key)
+
+    @property
+    def _again(self) -> str:
+        return ship_command(self.route.last.name, self.route.version, self.options.service, self.options.requester)
+
+    def _read_needs(self) -> dict[str, Needs]:
+        """The first environment releases the whole checkout, also for a single service."""
+        names = [task.environment for task in self.remaining.tasks]
+        services = {name: "" if name == self.route.first.name else self.options.service for name in names}
+        return needs.read(self.runner, services)
+
+    def _with_inputs(self, checkout: Checkout, known: Mapping[str, Needs]) -> Checkout:
+        project = checkout.project
+        sources = [hop.source.name for hop in self.remaining.hops]  # a gate may ask for a step there
+        sessions = [self.runner.sessions[name] for name in {*known, *sources}]
+        inventories = [project / session.inventory for session in sessions]
+        settings = inputs.of_settings(project, [*inventories, *map(environments.policy_file, sessions)])
+        locks = {(project / own.lock).resolve() for own in known.values() if own.lock}
+        outputs = [(project / path).resolve() for own in known.values() for path in own.outputs]
+        return replace(checkout, settings=settings | locks, outputs=outputs)
+
+    def _obstacles(self, checkout: Checkout, known: Mapping[str, Needs]) -> list[Obstacle]:
+        route, hops = self.route, self.remaining.hops
+        every = [obstacle for name, own in known.items() for obstacle in obstacles.of_needs(route, name, own)]
+        every += obstacles.of_checkout(checkout.changes())
+        every += obstacles.of_tests(route, hops, self.untested)
+        if not self.options.replace:
+            every += obstacles.of_lost_commits(route, hops, self._again)
+            every += obstacles.of_approved_plans(route, hops, self._again)
+        by_cause = {obstacle.cause: obstacle for obstacle in every}  # environments share the lock file
+        return list(by_cause.values())
+
+    def _missing_key(self, task: Task, own: Needs) -> Obstacle:
+        name = task.environment
+        if own.missing_key:
+            cause = f"This machine lacks the key of {name}, {own.missing_key}."
+            return Obstacle(name, cause, [f"Somebody who has it goes on with: {self._again}"])
+        return Obstacle(name, f"{name} has no key to sign with.", ["Set promotion_signer in its inventory."])
