@@ -277,7 +277,9 @@ class CallbackModule(Default):
         self._end_task()
         module, values = _module(result.task), result.result
         found = [] if module in changes.BOOKKEEPING else _changes_of(result.task, values)
-        self._changes += found
+        # A real run tries some tasks in check mode, as the plan of a promotion does.
+        is_trial = result.task.check_mode is True and not context.CLIARGS.get("check")
+        self._changes += [] if is_trial else found
         if (name := module.removeprefix(_OURS)) in (document.MODULES if self._document else ending.HEARD):
             self._heard[name] = values
         if CLOSES in result.task.vars:

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import AS_VERB
 from support.playbooks import HERE, ansible_playbook
 from support.tree import CHECKOUT
 
@@ -47,6 +48,7 @@ OURS = """
   gather_facts: false
   tasks:
     - {name: Look around, ansible.builtin.assert: {that: true}}
+    - {name: Try, slipway.platform.release: {broken: false}, check_mode: true, when: trial is defined}
     - {name: Release, tags: release, slipway.platform.release: {broken: "{{ broken | default(false) }}"}}
     - name: Show the address
       ansible.builtin.debug: {msg: ["curl 'a: b'", "\\e[2J"]}
@@ -206,3 +208,9 @@ def test_a_run_finishes_after_its_output_pipe_is_closed(project: Path) -> None:
     head = ["bash", "-c", 'timeout --signal=KILL 60 "$@" 2>&1 | head -1; exit "${PIPESTATUS[0]}"', "bash"]
     ended = ansible_playbook(*HERE, project / "play.yml", environ=settings(project), through=head)
     assert (ended.returncode, ended.stdout) == (0, "Deploy the shop\n")
+
+
+def test_a_trial_in_check_mode_is_no_change_before_a_failure(project: Path) -> None:
+    options, environ = {"trial": True, "broken": True}, settings(project) | {AS_VERB: "last"}
+    ended = ansible_playbook(*HERE, project / "play.yml", extra=options, environ=environ)
+    assert "Stopped; the steps before changed nothing." in ended.stdout
