@@ -55,7 +55,7 @@ class LookupModule(LookupBase):
 def _warn_of_unread_sources(hostvars: Mapping[str, Mapping[str, Any]], acting: Collection[str]) -> None:
     """A group of servers may list certificates in a variable that only the acting host reads."""
     for source in _SOURCES:
-        read = [None, [], *(hostvars[name].get(source) for name in acting)]
+        read: list[Any] = [None, [], *(hostvars[name].get(source) for name in acting)]
         if unread := [name for name, own in hostvars.items() if own.get(source) not in read]:
             advice = f"set it for {min(acting)}, or use certificates_host_files for the files of a server"
             Display().warning(f"{source} of {unread[0]} has no effect: {advice}")

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound, Rejected
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import verified
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import past
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Record
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.statements import Fact
 
@@ -41,7 +41,7 @@ def check(digests: Mapping[str, str], records: Sequence[Record], read: Verificat
         return Result([name for name, facts in verifications.items() if not facts])
     lines = [
         f"{record.service} {record.release['version']} is released and recorded, but its verification in "
-        f"{fact.environment} failed at {moment(fact.time)}. Do not promote this version further."
+        f"{fact.environment} failed at {past(fact.time)}. Do not promote this version further."
         for record, fact in failed
     ]
     ways_back = {record.service: _earlier_version(record, records, read) for record, _ in failed}

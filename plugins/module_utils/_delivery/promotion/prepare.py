@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import soak
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.evaluate import Forecast, evaluate, forecast, outcome
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import DRILLS, Candidate, Facts, Outcome, Verdict, deny, moment
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import DRILLS, Candidate, Facts, Outcome, Verdict, deny, moment, past
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import Policy, load
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import described, drills, environments, hearing, sent, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment, Source
@@ -251,7 +251,7 @@ def _unbuilt(request: Request, plan: Plan, now: datetime) -> Prepared:
     created = timestamps.parse(kept.created) if kept else now
     late = now - created > _WAIT_FOR_BUILD
     found: Outcome = "deny" if late else "defer"
-    code, more = ("never_built", f"; the promotion has waited since {moment(created)}, and ends") if late else ("not_built", "")
+    code, more = ("never_built", f"; the promotion has waited since {past(created)}, and ends") if late else ("not_built", "")
     told = [_verdict(one.service, Verdict("build", found, code, _not_built(one.source, plan.upstream) + more)) for one in plan.changes if not one.digest]
     saved = Saved(plan, stamp(created), found, told, commit=request.commit)
     return Prepared(document(saved), plan.hash, found, "", "" if late else "try again after the build", (), False, (), (), {}, {}, built=False)

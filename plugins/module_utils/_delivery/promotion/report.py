@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment, short
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import past, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import plan, sent, summary, waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared
@@ -64,7 +64,7 @@ def commits(planned: Plan, connect: Connect) -> Commits:
 
 def planned(saved: Saved, known: Commits, whole: bool = False) -> list[str]:
     """Return the plan for an approver. ``whole``: with all details."""
-    asked = f"The gates at {moment(timestamps.parse(saved.created))}; the promotion asks them again:"
+    asked = f"The gates at {past(timestamps.parse(saved.created))}; the promotion asks them again:"
     details = [*_effects(saved), *difference(saved.plan)] if whole else []
     return [*details, *_summary(saved, known, whole), asked, *_gates(saved, whole), *_uncommitted(saved), _hash(saved.plan)]
 
