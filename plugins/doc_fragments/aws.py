@@ -41,8 +41,8 @@ requirements:
 class ModuleDocFragment:
     """Options of the connection to AWS."""
 
-    KEYS = _KEYS
-    DOCUMENTATION = _KEYS + _PLACE
+    KEYS: str = _KEYS
+    DOCUMENTATION: str = _KEYS + _PLACE
 
     TAGS = r"""
 options:

@@ -32,5 +32,5 @@ class ModuleDocFragment:
     ``KUBECONFIG`` is for a module in which ``host`` or ``client_cert`` has a meaning of its own.
     """
 
-    KUBECONFIG = _OF_KUBECONFIG
-    DOCUMENTATION = _OF_KUBECONFIG + _OF_SERVER
+    KUBECONFIG: str = _OF_KUBECONFIG
+    DOCUMENTATION: str = _OF_KUBECONFIG + _OF_SERVER
