@@ -204,11 +204,10 @@ class Shipment:
         if denials := [gate for gate in waiting.gates if gate.is_denial and not gate.is_routine]:
             head = f"{waiting.hop.target.name} has denied {waiting.hop.tag}, by: {names_of(denials)}."
             self._end(PERSON, *self._plan(waiting), head, *self._commands(waiting, denials))
-        gathered = self._gather_evidence(waiting)
-        for_people = [gate for gate in waiting.gates if not gate.opens_at and gate not in gathered]
-        approvals = [gate for gate in for_people if gate.name == "approvals"]
-        if gathered and (self.options.wait or not approvals):
+        if self._gather_evidence(waiting):  # people should decide on a plan whose verdicts are current
             return
+        for_people = [gate for gate in waiting.gates if not gate.opens_at]
+        approvals = [gate for gate in for_people if gate.name == "approvals"]
         if not for_people:
             until = max(gate.opens_at for gate in waiting.gates if gate.opens_at)
             self._pause(until, f"the gate {names_of(waiting.gates)} of {waiting.hop.target.name}")
@@ -217,22 +216,19 @@ class Shipment:
         else:
             self._stop_for_people(waiting, for_people)
 
-    def _gather_evidence(self, waiting: _Waiting) -> list[ClosedGate]:
-        """Run the steps that give missing evidence, each once. Return the gates that may be open now."""
+    def _gather_evidence(self, waiting: _Waiting) -> bool:
+        """Run the steps that give missing evidence, each once. Return whether there were any."""
         if self._needs_build(waiting):
             for build_task in tasks.build_tasks(self.route):
                 self._carry_out(build_task)
-            return [gate for gate in waiting.gates if gate.lacks_signature or (gate.remedy and gate.remedy.before)]
-        done_before = set(self._done_since_wait)
-        gathered = []
+            return True
+        has_gathered = False
         for gate in waiting.gates:
             task = _routine_task(waiting, gate)
-            if task is None or (task.environment, task.step) in done_before:
-                continue
-            if (task.environment, task.step) not in self._done_since_wait:
+            if task and (task.environment, task.step) not in self._done_since_wait:
                 self._carry_out(task)
-            gathered.append(gate)
-        return gathered
+                has_gathered = True
+        return has_gathered
 
     def _needs_build(self, waiting: _Waiting) -> bool:
         """The run that built the images may have had no key, or have ended early. Another commit may have followed."""

@@ -333,9 +333,10 @@ def test_each_step_has_one_line_and_a_warning_and_the_plan_appear_once(world, ca
     world.warnings = ["shop has no probe"]
     assert world.ship() == 2
     shown = capsys.readouterr().out
-    assert (shown.count("shop has no probe"), shown.count("the plan"), shown.count("==> ")) == (1, 1, 7)
+    assert (shown.count("shop has no probe"), shown.count("the plan"), shown.count("==> ")) == (1, 1, 8)
     assert "==> dev: scan the images: done (5 s)\n" in shown
     assert "==> prod: promote v1.0.0-rc.1 to v1.0.0: waits for soak, restored, approvals (5 s)\n" in shown
+    assert "waits for soak, approvals (5 s)\n" in shown, "the shown plan is that after the drill"
 
 
 def test_it_tells_a_colleagues_release_from_a_missing_key(world, capsys):
