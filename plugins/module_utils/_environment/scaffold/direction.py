@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass
 from pathlib import Path
 
-import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, MANIFESTS, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import read_one
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import lock, pins
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.lock import Lock
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import source
@@ -35,9 +35,10 @@ class Installed:
 
 def version_of(collection: Path) -> str:
     """ansible-galaxy installs MANIFEST.json in the place of galaxy.yml."""
-    if (collection / "galaxy.yml").exists():
-        return str(yaml.safe_load((collection / "galaxy.yml").read_text())["version"])
-    return str(json.loads((collection / "MANIFEST.json").read_text())["collection_info"]["version"])
+    galaxy = collection / "galaxy.yml"
+    if galaxy.exists():
+        return str(read_one(galaxy.read_text(), str(galaxy), MANIFESTS)["version"])
+    return str(read_json_file(collection / "MANIFEST.json", KEPT)["collection_info"]["version"])
 
 
 def refuse_other_pin(installed: Installed) -> None:

@@ -4,13 +4,13 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse_all
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, Unreadable, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, lock, merging, pins
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import File
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.lock import Entry, Lock
@@ -124,11 +124,12 @@ class Authorship:
 
 
 def _parses(file: File) -> bool:
+    if file.path.endswith(".yml") and file.text.strip():
+        documents, _ = parse_all(file.text, file.path, MANIFESTS, ("!reference", "!unsafe", "!vault"))
+        return bool(documents)
     try:
         if file.path.endswith(".json"):
-            json.loads(file.text)
-        if file.path.endswith(".yml"):
-            yaml.compose(file.text, yaml.SafeLoader)  # GitLab's tags, such as !reference, have no constructor
-    except (ValueError, yaml.YAMLError):
+            read_json(file.text, file.path, MANIFESTS)
+    except Unreadable:
         return False
     return True
