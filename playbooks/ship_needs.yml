@@ -18,13 +18,12 @@
         store: "{{ slipway.secret_store }}"
         secrets: "{{ lookup('slipway.platform.promotion', 'ship_secrets') }}"
         door: "{{ slipway.cli_prefix }}"
-        playbook: "{{ lookup('slipway.platform.playbook_command', 'secret') }}"
-      register: __values
+      register: __slipway_values
 
     - name: Hand the needs over
       ansible.builtin.set_stats:
         data:
-          slipway_needs: "{{ lookup('slipway.platform.promotion', 'ship_needs', missing_secrets=__values.report) }}"
+          slipway_needs: "{{ lookup('slipway.platform.promotion', 'ship_needs') }}"
 
     - name: End the stage
       ansible.builtin.import_tasks: tasks/end.yml

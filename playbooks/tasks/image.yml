@@ -14,5 +14,5 @@
     image_record_dir: "{{ slipway_state_dir }}/images"
     image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"
     # People go on trying their work in local after add-prod. A policy there may admit only signed images.
-    image_uncommitted: "{{ 'unsigned' if slipway.guests.names and __promotion.policy is not file else 'signed' }}"
+    image_uncommitted: "{{ __promotion.uncommitted }}"
   tags: image

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import guests
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
@@ -99,7 +100,14 @@ class PromotionSettings:
             "waiting": waiting,
             "tagged": {"images": environment.tagged, "lock": environment.images_lock, **copied},
             "rejections": self.rejections(),
+            "uncommitted": self._uncommitted,
         }
+
+    @property
+    def _uncommitted(self) -> str:
+        """The input of the role image. The environment in which people try their work only signs for its guests."""
+        has_guests = bool(guests.view(self.environment)["names"])
+        return "unsigned" if has_guests and not Path(self.policy).is_file() else "signed"
 
     def rejections(self) -> dict[str, Any]:
         return {

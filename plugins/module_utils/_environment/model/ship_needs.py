@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
 
 
 def secrets(environment: Environment, service: str) -> list[Mapping[str, Any]]:
@@ -17,12 +18,12 @@ def secrets(environment: Environment, service: str) -> list[Mapping[str, Any]]:
     return [*wanted, *environment.settings.slipway_secrets]
 
 
-def answer(environment: Environment, signer: Mapping[str, Any], missing_secrets: str) -> dict[str, Any]:
+def answer(environment: Environment, value: Value) -> dict[str, Any]:
     """``outputs``: the folders that steps write, whose files so need no commit."""
-    settings = environment.settings
+    settings, signer = environment.settings, value("promotion_signer") or {}
     outputs = [settings.slipway_state_dir, environment.tree.get("path"), settings.slipway_backups.get("path")]
     return {
-        "secrets": missing_secrets,
+        "secrets": value("__slipway_values")["report"],
         "images": [image["image"] for image in environment.score["images"]],
         "lock": environment.images_lock,
         "has_signer": bool(signer),
