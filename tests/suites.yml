@@ -187,7 +187,7 @@ suites:
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     reads: ["*.md"]
-    cost: 480 # measured
+    cost: 750
   unit-people:
     slow: [tests/unit/people]
     reads: [docs/operate/access.md, slipway]

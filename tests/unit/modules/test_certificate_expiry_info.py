@@ -28,7 +28,7 @@ def test_a_mistake_is_a_message() -> None:
     failed = run("certificate_expiry_info", endpoints=["https://example.com"])
     assert failed["failed"] is True
     assert "write host or host:port" in failed["msg"]
-    failed = run("certificate_expiry_info", cluster=[{"context": "prod"}])
+    failed = run("certificate_expiry_info", cluster=[{"kubconfig": "prod"}])
     assert "kubeconfig" in failed["msg"]
     failed = run("certificate_expiry_info", files=[{"path": "/x.p12", "password": "hunter2"}])
     assert "password_file" in failed["msg"]

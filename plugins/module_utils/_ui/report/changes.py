@@ -88,7 +88,7 @@ def _whole(task: str, deletes: bool) -> Change:
     """Name "registry image" for "Build the registry image". Quote a name that has another form."""
     found, (verb, _, rest) = _TASK.fullmatch(task), task.partition(" ")
     action = Action.DELETED if deletes else Action.CHANGED
-    if deletes and not found:
+    if deletes and not found and verb in ("Remove", "Delete"):
         return Change(action, rest)
     done = f"{_DONE[verb]} {rest}" if verb in _DONE and ", and " not in rest else ""
     return Change(action, found[1] if found else f'in the task "{task}"', done=done, is_vague=not found)

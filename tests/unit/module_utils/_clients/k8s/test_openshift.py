@@ -22,7 +22,7 @@ HOST = f"shop.{DOMAIN}"
 
 
 def info(api, folder):
-    params = dict.fromkeys(("resources", "login_secret", "released", "gateway", "reserved"))
+    params = dict.fromkeys(("resources", "login_secret", "released", "gateway", "reserved", "warn"))
     params |= {"services": [{"source": "examples/hello"}], "project_dir": str(CHECKOUT), "namespace": "shop"}
     return task.score_info(params | {"domain": "", "openshift": str(api.kubeconfig(folder))}, False, print)
 

@@ -30,9 +30,8 @@ def account(monkeypatch: pytest.MonkeyPatch) -> Iterator[aws.Aws]:
 
 
 def params(**args: Any) -> dict[str, Any]:
-    checked = ArgumentSpecValidator(documented.fragment("postgres_server") | documented.fragment("postgres_server.login")).validate(
-        {"kubeconfig": "/nowhere/kubeconfig", **args}
-    )
+    spec = documented.fragment("postgres_server") | documented.fragment("postgres_server.login")
+    checked = ArgumentSpecValidator(spec | documented.fragment("cluster.kubeconfig")).validate({"kubeconfig": "/nowhere/kubeconfig", **args})
     assert not checked.error_messages, checked.error_messages
     return dict(checked.validated_parameters)
 

@@ -16,7 +16,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import KeyPath, path_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import providers, schema
-from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import SETTINGS
+from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OF_REMOVAL, SETTINGS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
@@ -49,6 +49,7 @@ def sample(wanted: dict[str, Any], key: str) -> Any:
 def inventory(name: str) -> dict[str, Any]:
     """Return a variable after the providers that give it an effect."""
     chosen = {key: values[0] for choices in providers.needs(name) for key, values in list(choices.items())[:1]}
+    chosen |= {f"{CATALOGUE.roles[name]}_state": "absent"} if name in OF_REMOVAL else {}
     return {**chosen, name: sample(schema.variable(CATALOGUE, name), name)}
 
 
