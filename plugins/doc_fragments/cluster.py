@@ -13,7 +13,7 @@ options:
       - The variables C(K8S_AUTH_KUBECONFIG), C(K8S_AUTH_HOST) and so on fill the options of the cluster, except in
         Slipway's own roles. Then C(KUBECONFIG) counts, then C(~/.kube/config), and then the account of the pod in which Ansible runs.
     type: path
-  context: {description: Context of the kubeconfig. The default is its current one., type: str}
+  context: {description: Context of the kubeconfig. The default is its current one., type: str, default: ""}
 """
 _OF_SERVER = r"""
   host: {description: "URL of the API server, in place of the kubeconfig's.", type: str}
