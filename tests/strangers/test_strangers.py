@@ -31,6 +31,11 @@ def approved(version):
     return waiting
 
 
+def reported():
+    """Return the details of all shipments. They have the plans about which nobody had to decide."""
+    return "".join(path.read_text() for path in project.PROJECT.glob(".slipway/local-prod/reports/*-ship.log"))
+
+
 def stops_in_local(behavior, *causes):
     """Ship a fault after a good version. Return the version that local had before, and the fault's."""
     good, version = serving("local"), commit(behavior)
@@ -55,13 +60,13 @@ def test_first_version():
     project.configure(policy, gates=yaml.safe_load(policy.read_text())["gates"] | {"soak": "10s"})
     types("git add --all && git commit --quiet --amend --no-edit")
 
-    said = approved(FIRST)
-    assert "not examined: readiness, observability" in said, "the plan names the checks that could not run"
+    approved(FIRST)
+    assert "not examined: readiness, observability" in reported(), "stage's plan names the checks that could not run"
     passed = dict.fromkeys(("answer", "uptime", "network", "secrets", "admission"), "PASS")
     assert project.verdicts("local") == passed | {"readiness": "UNKNOWN", "observability": "UNKNOWN"}
 
     types(f"./slipway local-prod ship {FIRST}")
-    assert "it still answers" in types("cat .slipway/local-prod/reports/*-ship.log"), "the soak ends with a request"
+    assert "it still answers" in reported(), "the soak ends with a request"
     assert serving("local-prod") == FIRST
     assert "They are healthy." in types("./slipway local-prod status --strict")
 
