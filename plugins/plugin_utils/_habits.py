@@ -214,8 +214,10 @@ def _cluster_options(spec: Mapping[str, Any]) -> Sequence[str]:
 def _with_clusters(spec: Mapping[str, Any], params: dict[str, Any], files: _Files, environ: Environ) -> dict[str, Any]:
     """Replace each way to name a cluster by the path of a kubeconfig."""
     if not (options := _cluster_options(spec)):
-        lists = _cluster_lists(spec)
-        return params | {name: [_listed_cluster(entry, files, environ) for entry in params[name] or ()] for name in lists}
+        with_paths = dict(params)
+        for name in _cluster_lists(spec):
+            with_paths[name] = [_listed_cluster(entry, files, environ) for entry in params[name] or ()]
+        return with_paths
     cluster = {name: params[name] for name in ("kubeconfig", *options)}
     if spec["kubeconfig"].get("only_if_named") and not any(cluster.values()):
         return _without(params, options)

@@ -27,6 +27,10 @@ def answers(folder: Path, *arguments: str) -> bool:
     return True
 
 
+def is_shallow(folder: Path) -> bool:
+    return run(folder, "rev-parse", "--is-shallow-repository").strip() == "true"
+
+
 def names(folder: Path, *arguments: str) -> list[str]:
     """Return the paths that a command prints with ``-z``."""
     return [name for name in run(folder, *arguments).split("\0") if name]

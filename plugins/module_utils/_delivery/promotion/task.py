@@ -81,7 +81,7 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         prepared = replace(prepared, lines=(*shown(whole=True), *last), brief=tuple(shown()))
         # Ansible shows the differences of a dry run itself.
         manifests = [] if report.is_dry_run(request.manifests) else report.difference(saved.plan)
-        for line in (*manifests, *prepared.lines) if params["details"] else (*shown(), *last):
+        for line in (*manifests, *prepared.lines) if params["details"] else (*prepared.brief, *last):
             progress(foretold_if(check_mode, line))
     return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
 

@@ -47,8 +47,7 @@ class Commit:
         [top] = self.heads
         if git.answers(top, "merge-base", "--is-ancestor", "--end-of-options", other, self.hash):
             return True
-        is_shallow = git.run(top, "rev-parse", "--is-shallow-repository").strip() == "true"
-        return None if is_shallow else False
+        return None if git.is_shallow(top) else False
 
 
 def checked_out(project: Path, services: Sequence[Listed]) -> Commit:
@@ -71,7 +70,7 @@ def checked_out(project: Path, services: Sequence[Listed]) -> Commit:
 
 @dataclass(frozen=True)
 class Checkout:
-    """What the steps read. ``settings``: files and folders besides the services. ``outputs``: what they write."""
+    """The files that steps read. ``settings``: those besides the services. ``outputs``: folders that steps write."""
 
     project: Path
     commit: Commit

@@ -29,7 +29,7 @@ class Obstacle:
 
 @dataclass(frozen=True)
 class Needs:
-    """What an environment's inventory and store say. The default is that nothing is known to lack.
+    """The services, secrets, images and key of an environment. By default, nothing is missing.
 
     ``mistakes``: those of score.yaml. ``secrets``: the report on those without a value. ``missing_key``: its file.
     """

@@ -34,7 +34,7 @@ class Environment(Protocol):
 
 @dataclass(frozen=True)
 class Hop:
-    """One promotion: the images that have ``source_tag`` in the source get ``tag`` in the target."""
+    """A promotion from ``source`` to ``target``. It copies the images of ``source_tag``, and tags them ``tag``."""
 
     source: Environment
     target: Environment

@@ -77,8 +77,10 @@ def _promotion_tasks(route: Route, hop: Hop) -> list[Task]:
 
 def _evidence_tasks(route: Route, step: str, environment: Environment) -> list[Task]:
     """Return the steps after this one whose evidence the next environment's gates ask for."""
-    policies = [hop.policy for hop in route.hops if hop.source is environment]
-    asked = {name for policy in policies for gate, part in policy.parts.items() for name in gate.evidence(part)}
+    next_hop = next((hop for hop in route.hops if hop.source is environment), None)
+    if next_hop is None:
+        return []
+    asked = {name for gate, part in next_hop.policy.parts.items() for name in gate.evidence(part)}
     return [Task(name, environment.name) for name in STEPS[step].then if name in asked]
 
 

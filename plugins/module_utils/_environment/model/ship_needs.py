@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an environment tells ``ship`` before the first step. Pure functions."""
+"""List an environment's secrets, images and key for the first check of ``ship``. Pure functions."""
 
 from __future__ import annotations
 

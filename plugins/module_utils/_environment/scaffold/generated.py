@@ -120,7 +120,8 @@ class Authorship:
         if entry and entry.marks:
             return [entry]
         texts = [*self.earlier.get(path, ()), *([self.current[path]] if path in self.current else [])]
-        return [known for known in texts if entry and known.digest == entry.digest] or texts
+        locked_texts = [text for text in texts if entry and text.digest == entry.digest]
+        return locked_texts or texts
 
 
 def _parses(file: File) -> bool:

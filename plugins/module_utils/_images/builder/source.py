@@ -17,6 +17,7 @@ from urllib.parse import urlsplit, urlunsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.git import answers as _answers
+from ansible_collections.slipway.platform.plugins.module_utils._clients.git import is_shallow
 from ansible_collections.slipway.platform.plugins.module_utils._clients.git import run as _git
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ignore
 
@@ -216,7 +217,7 @@ def uncommitted(path: Path) -> list[str]:
 
 def lacks_history(source: Source) -> bool:
     """Tell whether a shallow clone ends at the revision. git then takes that commit for the author of all its files."""
-    if not source.revision or _git(source.path, "rev-parse", "--is-shallow-repository").strip() != "true":
+    if not source.revision or not is_shallow(source.path):
         return False
     known_parents = _git(source.path, "log", "-1", "--format=%P", source.revision).strip()
     header = _git(source.path, "cat-file", "commit", source.revision).partition("\n\n")[0]
@@ -225,7 +226,7 @@ def lacks_history(source: Source) -> bool:
 
 def history(path: Path) -> list[str]:
     """Return the commits of all branches and tags, newest first. Raise ``InvalidInput`` if the clone lacks the older ones."""
-    if not _in_git(path) or _git(path, "rev-parse", "--is-shallow-repository").strip() == "true":
+    if not _in_git(path) or is_shallow(path):
         raise InvalidInput(f"{path} is not in a git repository with its whole history; in a shallow clone, run: git fetch --unshallow", path=str(path))
     return _git(path, "rev-list", "--all", "--date-order").split()
 

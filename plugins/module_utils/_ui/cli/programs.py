@@ -52,7 +52,8 @@ def playbook(
     ``last``: the verb ends with it, so it names the next command. ``document``: gets the results for ``--json``.
     ``variables``: for the callback ``terminal``.
     """
-    environ = {**os.environ, AS_VERB: "last" if last else "part", DOCUMENT: str(document or ""), **(variables or {})}
+    environ = {**os.environ, AS_VERB: "last" if last else "part", DOCUMENT: str(document or "")}
+    environ |= variables or {}
     environ |= {"ANSIBLE_STDOUT_CALLBACK": "slipway.platform.terminal"} if document or variables else {}
     errors = quiet.output if quiet else None
     output = 2 if document else errors

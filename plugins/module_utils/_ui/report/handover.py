@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a playbook hands to ``ship`` when it ends. The callback ``terminal`` writes it."""
+"""The results of a playbook for ``ship``. The callback ``terminal`` writes them when the playbook ends."""
 
 from __future__ import annotations
 

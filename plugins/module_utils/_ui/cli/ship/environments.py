@@ -102,7 +102,9 @@ def hops_to(last: EnvironmentSession, stack: ExitStack) -> tuple[list[Hop], dict
     sessions[last.inventory.name] = last
     _read_inventories(sessions, last)
     target, hops = Environment(last, stack), list[Hop]()
-    while (rules := _policy(target.session)) and (before := rules.upstream_name):
+    rules = _policy(target.session)
+    while rules and rules.upstream_name:
+        before = rules.upstream_name
         where = f"the policy of {target.name} has `from: {before}`"
         if before not in known:
             raise InvalidInput(f"{where}, but there is no inventories/{before}: use the verb promote")
@@ -111,6 +113,7 @@ def hops_to(last: EnvironmentSession, stack: ExitStack) -> tuple[list[Hop], dict
         source = Environment(sessions[before], stack, target)
         hops.insert(0, Hop(source, target, rules))
         target = source
+        rules = _policy(target.session)
     if not hops:
         cause = f"{target.name} has no policy that names an environment before it"
         raise InvalidInput(f"{cause}. To release there: ./slipway {target.name} deploy")

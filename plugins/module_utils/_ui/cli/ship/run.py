@@ -201,7 +201,8 @@ class Shipment:
 
     def _open_gates(self, waiting: _Waiting) -> None:
         """Do what the closed gates ask for. Return if another try makes sense."""
-        if denials := [gate for gate in waiting.gates if gate.is_denial and not gate.is_routine]:
+        denials = [gate for gate in waiting.gates if gate.is_denial and not gate.is_routine]
+        if denials:
             head = f"{waiting.hop.target.name} has denied {waiting.hop.tag}, by: {names_of(denials)}."
             self._end(PERSON, *self._plan(waiting), head, *self._commands(waiting, denials))
         if self._gather_evidence(waiting):  # people should decide on a plan whose verdicts are current
