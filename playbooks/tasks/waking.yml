@@ -32,7 +32,7 @@
         step: end
         notes: "{{ ([] if __asked else __sleep.problems) + ([__unsigned ~ __sleep_stated.msg] if __sleep_stated.msg is defined else []) }}"
       vars:
-        __unsigned: "the end of the night is not signed, so a soak waits until verify.yml has run: "
+        __unsigned: "the end of the night is not signed, so a soak waits until `verify.yml` has run: "
       when: __sleep_databases_only is not defined
 
     - name: Check that everything has started

@@ -27,7 +27,7 @@
 
 - name: Name the new volumes that have no backups yet
   ansible.builtin.debug:
-    msg: "no CronJob saves {{ __unsaved | join(', ') }} yet: run site.yml --tags backup, or promote with -e provision=true"
+    msg: "no CronJob saves {{ __unsaved | join(', ') }} yet: run `site.yml --tags backup`, or promote with -e provision=true"
   vars:
     __unsaved: "{{ lookup('slipway.platform.promotion', 'ending').unsaved }}"
   when: __unsaved | length > 0

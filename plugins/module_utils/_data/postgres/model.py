@@ -75,7 +75,7 @@ def choose(bindings: Sequence[Mapping[str, str]], service: str, resource: str) -
     if found:
         raise InvalidInput(f"name the service or the resource, because there are several databases: {known}")
     asked = "".join(f" {words} `{name}`" for words, name in (("of the service", service), ("with the resource name", resource)) if name)
-    step = f"there is: {known}" if known else "add a resource of type postgres to score.yaml, and run site.yml"
+    step = f"there is: {known}" if known else "add a resource of type postgres to score.yaml, and run `site.yml`"
     raise InvalidInput(f"there is no PostgreSQL database{asked}; {step}")
 
 

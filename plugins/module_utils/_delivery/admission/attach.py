@@ -37,5 +37,5 @@ def attach(state: ReleaseState, names: Collection[str], images: Collection[str],
                 continue
             changed |= bundle.attach(connect(place.registry), place.repository, str(place.digest), found, check_mode)
             releases[name]["description"] = found.hash
-    lost = f"no score.yaml of {', '.join(unknown)} was kept in {state.environment}, so none is signed: run site.yml from the commit that runs, and verify again"
+    lost = f"no score.yaml of {', '.join(unknown)} was kept in {state.environment}, so none is signed: run `site.yml` from the running commit, and verify again"
     return Attached(releases, changed, [lost] if unknown else [])

@@ -119,7 +119,7 @@ def _returning(state: ReleaseState, name: str, record: Record, listed: Sequence[
         found.kept[name] = Served(entry.image, entry.tag, entry)
     elif signed:
         with state.anybody.connect() as connect:
-            taken.take(state, name, fetch(connect, str(record.image), signed, "return to a revision instead, with playbooks/rollback.yml"))
+            taken.take(state, name, fetch(connect, str(record.image), signed, "return to a revision instead, with `playbooks/rollback.yml`"))
     elif any(each.name == name for each in listed):
         taken.warnings.append(f"no score.yaml of {name} {version} was kept, so that of the checkout is used: check the plan")
     else:

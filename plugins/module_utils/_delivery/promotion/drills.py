@@ -51,7 +51,7 @@ def read(store: Store, trust: dsse.Trust) -> tuple[Fact, ...]:
     documents = store.read(GROUP)
     found = [_opened(each, store.environment, trust) for each in documents]
     if found and found[-1] is None:
-        raise Conflict(f"the record of the last drill of {store.environment} is damaged or was changed; run playbooks/drill.yml")
+        raise Conflict(f"the record of the last drill of {store.environment} is damaged or was changed; run `playbooks/drill.yml`")
     return tuple(fact for fact in found if fact)
 
 

@@ -162,7 +162,7 @@ class Shared:
         if others and not attached_records.linked(merged.records):
             self.warnings.append(
                 f"the records of {self.environment} do not follow each other: some were removed, or machines kept separate ledgers. They are now in the "
-                "order of their times; check the versions with status.yml"
+                "order of their times; check the versions with `status.yml`"
             )
         return merged
 

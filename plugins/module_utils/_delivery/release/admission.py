@@ -96,7 +96,7 @@ def manifests(namespace: str, environment: str, images: Sequence[str]) -> tuple[
         )
     advice = (
         f"{_REFUSED}{namespace}. Name it in a service, and release that to {environment} with site.yml or promote.yml. "
-        "For a tool, add its digest to slipway_admission.images in the inventory, and run site.yml"
+        "For a tool, add its digest to slipway_admission.images in the inventory, and run `site.yml`"
     )
     rule = {"apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "scope": "Namespaced"}
     everything = {"matchPolicy": "Equivalent", "namespaceSelector": {}, "objectSelector": {}}

@@ -49,7 +49,7 @@ def obstacle(client: Client, request: plan.Request, progress: Progress) -> str:
     if mesh.labelled(left[0]):
         advice = "Istio has not taken it: see that istio-cni and ztunnel run on its node, then release again"
     else:
-        advice = "run site.yml with slipway_mesh: istio" if foreign(left[0]) else "release again when it has ended"
+        advice = "run `site.yml` with slipway_mesh: istio" if foreign(left[0]) else "release again when it has ended"
     return f"the services still accept plain text and every caller in the mesh, because the pod {_name(left[0])} is outside the mesh; {advice}"
 
 

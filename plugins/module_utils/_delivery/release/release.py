@@ -236,7 +236,7 @@ def _put_back(client: Client, wanted: plan.Request, revision: Revision, beside: 
         return type(error)(f"release {revision.number} of {wanted.name} in {wanted.namespace} failed: {error.message}\n  {end}", **facts)
 
     if revision.number not in {r.number for r in history.pending(revisions)}:
-        return failed("Another run has released something else meanwhile, so this one restored nothing: see playbooks/status.yml.")
+        return failed("Another run has released something else meanwhile, so this one restored nothing: see `playbooks/status.yml`.")
     progress(Passing(f"release {revision.number} failed ({error.facts.get('cause', type(error).__name__)})" + (f"; restoring {now.number}" if now else "")))
     result = failed("There is no earlier release to restore; the objects of this one were not removed.")
     if now:

@@ -36,7 +36,7 @@ def require(monitoring: Metrics, gateway: bool) -> None:
         raise NotReady(f"nothing was released, because the metrics can't be read: {error.message}. Repair that, {way_out}") from None
     if gateway and not read:
         cause = f"{monitoring.server.name} does not read the gateway of {monitoring.environment}"
-        raise NotReady(f"nothing was released, because {cause}. Run site.yml --tags observability to see why, {way_out}")
+        raise NotReady(f"nothing was released, because {cause}. Run `site.yml --tags observability` to see why, {way_out}")
 
 
 def _ask(monitoring: Metrics, query: Query, deployment: str) -> list[tuple[dict[str, str], float]]:

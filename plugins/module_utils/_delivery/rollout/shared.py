@@ -63,7 +63,7 @@ class Shared:
             self.store(self.state.told(word, by, at))
         except Overtaken:
             if not self.open:
-                raise Conflict(f"the rollout of release {self.new.number} has just ended, so there is nothing to {word}: see playbooks/status.yml") from None
+                raise Conflict(f"the rollout of release {self.new.number} has just ended, so there is nothing to {word}: see `playbooks/status.yml`") from None
             self.tell(word, by, at)
 
     def finish(self) -> None:
@@ -84,7 +84,7 @@ class Shared:
         self.revisions = history.read(*self._place)
         new = next((r for r in self.revisions if r.number == self._number), None)
         if new is None or not new.rollout or not _as_decided(new):
-            raise Conflict(f"another run released something else, which ended the rollout of release {self._number}: see playbooks/status.yml")
+            raise Conflict(f"another run released something else, which ended the rollout of release {self._number}: see `playbooks/status.yml`")
         self.new, self.state = new, state_of(new)
         if self.open or first:
             self.old = history.current(self.revisions)

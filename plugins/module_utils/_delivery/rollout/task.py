@@ -125,7 +125,7 @@ def _foretold(world: World, ways: Sequence[Rollout], shared: Sequence[Shared], w
 def _request(params: Mapping[str, Any], check: bool) -> releases.Request:
     request = release_request(params, check)
     if params["word"] == "abort" and request.apply.manifests:
-        raise InvalidInput("a run can't release a version and abort it: to abort a rollout, run playbooks/rollout.yml with -e rollout=abort")
+        raise InvalidInput("a run can't release a version and abort it: to abort a rollout, run `playbooks/rollout.yml -e rollout=abort`")
     return request
 
 
@@ -134,7 +134,7 @@ def _standing(client: Client, revisions: Sequence[Revision], check: bool) -> rel
     now = history.current(revisions)
     # A look takes no Lease.
     step = " or is still running, and may serve users: wait for it," if check else ", and may serve users:"
-    advice = f"{step} repeat it, or end it with playbooks/rollback.yml"
+    advice = f"{step} repeat it, or end it with `playbooks/rollback.yml`"
     open_ends = [f"{each}{advice}" for each in history.unfinished(revisions)]
     open_ends += history.doubts(history.pending(revisions))
     number = now.number if now else 0

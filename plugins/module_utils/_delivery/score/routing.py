@@ -85,7 +85,7 @@ def warnings(context: Context) -> Iterator[str]:
         known = next((each for each in gateway.limits if (each["host"], each["path"]) == (route.host, route.path)), {})
         if gateway.provider == "local" and any(wanted.get(name, 0) != known.get(name, 0) for name in _OF_THE_GATEWAY):
             stale = "the gateway still has other values of timeoutSeconds, bodyLimit or protocol"
-            yield f"{where}: {stale}; after this run, run site.yml with --tags ingress"
+            yield f"{where}: {stale}; after this run, run `site.yml --tags ingress`"
 
 
 def _about_grpc(context: Context, route: Route) -> Iterator[str]:

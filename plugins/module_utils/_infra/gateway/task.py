@@ -95,7 +95,7 @@ def _absent(client: Client, wanted: GatewaySpec) -> NoReturn:
         others = f" (the cluster has: {', '.join(names[:10]) or 'none'})"
     except Denied:
         others = ""
-    _refuse(wanted, [f"it does not exist{others}; correct the setting, or create it first; if slipway_charts has it, with site.yml --tags charts"])
+    _refuse(wanted, [f"it does not exist{others}; correct the setting, or create it first; if slipway_charts has it, with `site.yml --tags charts`"])
 
 
 def _class(client: Client, name: str, warnings: list[str]) -> Object:

@@ -419,7 +419,7 @@ def keep_rollout(client: Client, namespace: str, name: str, revision: Revision, 
 def confirm(client: Client, namespace: str, name: str, revision: Revision) -> None:
     """Raise ``Conflict`` if another run has ended a release without steps."""
     if keep_rollout(client, namespace, name, revision, revision.rollout) is None:
-        raise Conflict(f"another run released something else, which ended release {revision.number} of {name} in {namespace}: see playbooks/status.yml")
+        raise Conflict(f"another run released something else, which ended release {revision.number} of {name} in {namespace}: see `playbooks/status.yml`")
 
 
 def finish(client: Client, namespace: str, name: str, revision: Revision) -> int:

@@ -75,7 +75,7 @@ def parse(content: bytes) -> Night:
         switches, earlier = tuple(Switch(**each) for each in value["switches"]), tuple((begin, end) for begin, end in value["earlier"])
         return Night(value["phase"], value["since"], value["by"], switches, tuple(value["alarms"]), tuple(value["images"]), earlier)
     except (AttributeError, KeyError, TypeError, ValueError):
-        raise Conflict(f"{where} is damaged: delete its Secret (label slipway.platform/document-group={GROUP}), and run site.yml") from None
+        raise Conflict(f"{where} is damaged: delete its Secret (label slipway.platform/document-group={GROUP}), and run `site.yml`") from None
 
 
 def write(store: Store, night: Night) -> Night:

@@ -37,7 +37,7 @@ ITEMS = (
     Item(2, "network-policies", _SECURITY, "Only allowed connections pass", "add a NetworkPolicy with podSelector: {} and policyTypes: [Ingress, Egress]"),
     Item(3, "rbac", _SECURITY, "Workloads have their own accounts, with few rights", "give each workload a ServiceAccount, and set serviceAccountName"),
     Item(4, "secrets-outside", _SECURITY, "Credentials stay out of manifests", "keep credentials in a secret store, and refer to them by name"),
-    Item(5, "images-scanned", _SECURITY, "Running images are scanned", "run playbooks/scan.yml", True),
+    Item(5, "images-scanned", _SECURITY, "Running images are scanned", "run `playbooks/scan.yml`", True),
     Item(6, "images-signed", _SECURITY, "Images are signed and verified", "sign each image, and admit only verified digests", True),
     Item(7, "resources", _RELIABILITY, "Containers have requests and limits", "set resources.requests and resources.limits.memory"),
     Item(8, "health-checks", _RELIABILITY, "Containers have health checks", "add a readinessProbe and a livenessProbe"),

@@ -206,7 +206,7 @@ class Given:
     def of(cls, option: Mapping[str, Any]) -> Given:
         """Raise ``InvalidInput`` if backups are off, or their settings are wrong."""
         if not option:
-            raise InvalidInput(f"this environment has no backups: set {NAME} in its inventory (docs/operate/backups.md), and run site.yml")
+            raise InvalidInput(f"this environment has no backups: set {NAME} in its inventory (docs/operate/backups.md), and run `site.yml`")
         project_dir = Path(option["project_dir"])
         facts = {name: value for name, value in option.items() if name in cls.__dataclass_fields__}
         # In check mode, the results name the kubeconfig of a cluster that was not created.

@@ -53,7 +53,7 @@ def _measure(params: Mapping[str, Any], client: Client, workloads: Sequence[clus
     try:
         source, scope = _source(params, client)
         if source is None:
-            return Measured(days, unknown="nothing collects metrics; write observability_profile: minimal into the inventory, and run site.yml")
+            return Measured(days, unknown="nothing collects metrics; write observability_profile: minimal into the inventory, and run `site.yml`")
         for number, workload in enumerate(workloads, 1):
             progress(Passing(f"measuring {workload.name} ({number} of {len(workloads)})"))
             found = use.measure(source, workload, f'{scope}namespace="{namespace}"', end - days * _DAY, end)

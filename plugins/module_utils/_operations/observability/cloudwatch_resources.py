@@ -60,7 +60,7 @@ def warnings(database: Mapping[str, Any]) -> Iterator[str]:
     if not database.get("instance_arn"):
         return
     if not database.get("size"):
-        yield "no alarm watches the storage and connections of RDS, because its size is not known yet; run site.yml --tags postgres,observability"
+        yield "no alarm watches the storage and connections of RDS, because its size is not known yet; run `site.yml --tags postgres,observability`"
     elif not _connections(database["size"]):
         yield "no alarm watches the connections to RDS, because their limit is not known; write a number for max_connections in postgres_parameters"
 

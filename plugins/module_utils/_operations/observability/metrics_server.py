@@ -80,8 +80,8 @@ def blind(client: Client, namespace: str, expected: Sequence[str]) -> list[str]:
 def warning(autoscalers: Sequence[str], provider: str, profile: str) -> str:
     """Return the consequence for these blind autoscalers, and the remedies. ``provider``: of the cluster."""
     remedy = {
-        "kind": "Write `observability_profile: minimal` and run site.yml" if profile == "off" else "Run site.yml with --tags observability",
-        "eks": "List the add-on metrics-server in eks_addons and run site.yml (a rehearsal does not run this add-on)",
+        "kind": "Write `observability_profile: minimal` and run `site.yml`" if profile == "off" else "Run `site.yml --tags observability`",
+        "eks": "List the add-on metrics-server in eks_addons and run `site.yml` (a rehearsal does not run this add-on)",
     }.get(provider, "Install metrics-server in the cluster")
     return (
         f"The cluster has no metrics-server, so these autoscalers don't follow the load: {', '.join(autoscalers)}. {remedy}. "

@@ -87,7 +87,7 @@ class CloudWatch:
 def check(cluster: Cluster, subject: Subject, url: str, ca_file: Path | None, watch: CloudWatch, guarded: bool) -> tuple[Judgement, dict[str, Any]]:
     """Send requests to ``url`` that carry a random id, and search for them. ``guarded``: the company's login answers instead of the service."""
     if absent := list(watch.absent(subject.service)):
-        return Judgement(FAIL, f"CloudWatch lacks {', '.join(absent)}; run site.yml --tags observability"), {"absent": absent}
+        return Judgement(FAIL, f"CloudWatch lacks {', '.join(absent)}; run `site.yml --tags observability`"), {"absent": absent}
     balancer, addresses = watch.made["cloudwatch"]["load_balancer"], {pod["status"].get("podIP", "") for pod in subject.pods}
     groups = [arn.rpartition(":")[2] for arn in target_groups(watch.aws, balancer, addresses)] if balancer else []
     if not groups:
@@ -105,7 +105,7 @@ def check(cluster: Cluster, subject: Subject, url: str, ca_file: Path | None, wa
         return found, facts
     shown = watch.made["cloudwatch"]["target_groups"].get(subject.service, "")
     if not all(re.fullmatch(shown, name) for name in groups):
-        return Judgement(UNKNOWN, f"{found.reason}, but no dashboard selects its target groups {', '.join(groups)}; run site.yml --tags observability"), facts
+        return Judgement(UNKNOWN, f"{found.reason}, but no dashboard selects its target groups {', '.join(groups)}; run `site.yml --tags observability`"), facts
     unchecked = ["that alarms fire and reach somebody", "that the dashboard's queries find data"]
     if watch.aws.call("xray", "get_trace_segment_destination").get("Destination") != "CloudWatchLogs":
         unchecked.append("traces, which AWS refuses until Transaction Search is on")

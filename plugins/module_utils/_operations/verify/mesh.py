@@ -56,7 +56,7 @@ class Seen:
 
 def judge(seen: Seen) -> Judgement:
     if loose := [port for port in seen.plain if port not in seen.exempt]:
-        return Judgement(FAIL, f"a plain request from outside the mesh was answered at {_ports(loose)}; run site.yml, and read its warnings")
+        return Judgement(FAIL, f"a plain request from outside the mesh was answered at {_ports(loose)}; run `site.yml`, and read its warnings")
     if seen.forbidden:
         return Judgement(FAIL, f"a pod in the mesh that no policy names was answered at {_ports(seen.forbidden)}")
     if not seen.identity:
@@ -81,9 +81,9 @@ def _ports(numbers: Sequence[int]) -> str:
 def check(cluster: Cluster, subject: Subject, image: str) -> tuple[Judgement, dict[str, Any]]:
     """``image``: one with BusyBox, for the two pods."""
     if outside := [pod["metadata"]["name"] for pod in subject.pods if is_ready(pod) and not mesh.captured(pod)]:
-        return Judgement(FAIL, f"the pod {outside[0]} is outside the mesh; run site.yml, and read its warnings"), {"outside": outside}
+        return Judgement(FAIL, f"the pod {outside[0]} is outside the mesh; run `site.yml`, and read its warnings"), {"outside": outside}
     if cluster.client.get(mesh.AUTHORIZATION, subject.namespace, mesh.GATE) is None:  # the check's own policy would then shut out all other callers
-        return Judgement(FAIL, f"the namespace lacks the AuthorizationPolicy {mesh.GATE}; run site.yml"), {}
+        return Judgement(FAIL, f"the namespace lacks the AuthorizationPolicy {mesh.GATE}; run `site.yml`"), {}
     pod = cluster.need(POD, subject.namespace, subject.target.pod)
     address, root = pod["status"]["podIP"], cluster.need(CONFIG_MAP, subject.namespace, "istio-ca-root-cert")["data"]["root-cert.pem"]
     ports = sorted({port["containerPort"] for each in pod["spec"]["containers"] for port in each.get("ports", ()) if port.get("protocol", "TCP") == "TCP"})

@@ -73,18 +73,18 @@ def test_a_hint_can_name_another_environment() -> None:
 @pytest.mark.parametrize(
     ("message", "shown"),
     [
-        ("it has no backup; run backup.yml", "it has no backup; run ./slipway prod backup"),
-        ("Run site.yml --tags observability to see why", "Run ./slipway prod deploy --role observability to see why"),
-        ("run site.yml with --tags postgres,charts, then", "run ./slipway prod deploy --role postgres,charts, then"),
-        ("no such restore point: backup.yml -e list=true shows them", "no such restore point: ./slipway prod points shows them"),
-        ("run playbooks/rollout.yml with -e rollout=abort.", "run ./slipway prod rollout abort."),
-        ("see playbooks/status.yml.", "see ./slipway prod status."),
+        ("it has no backup; run `backup.yml`", "it has no backup; run ./slipway prod backup"),
+        ("Try `site.yml --tags observability` to see why", "Try ./slipway prod deploy --role observability to see why"),
+        ("run `site.yml --tags postgres,charts`, then", "run ./slipway prod deploy --role postgres,charts, then"),
+        ("no such point: `backup.yml -e list=true` shows them", "no such point: ./slipway prod points shows them"),
+        ("run `playbooks/rollout.yml -e rollout=abort`.", "run ./slipway prod rollout abort."),
+        ("`playbooks/status.yml` in doubt", "./slipway prod status in doubt"),
         ("run site.yml there, or run site.yml for the environment before", ""),
-        ("run verify.yml -i stage -e rollout=false", ""),
-        ("run site.yml with -e new_store=true", ""),
-        ("run scan.yml -e image=host/shop:v1", ""),
+        ("run `verify.yml -i stage -e rollout=false`", ""),
+        ("run `site.yml -e new_store=true`", ""),
+        ("run `scan.yml -e image=host/shop:v1`", ""),
         ("if it is lost, run restore.yml", ""),
-        ("no run of site.yml has provisioned it; see policy.yml", ""),
+        ("no run of site.yml has provisioned it; see `policy.yml`", ""),
         ("run: ansible-playbook site.yml -e checkout=true", ""),
     ],
 )
@@ -102,5 +102,5 @@ def test_advice_has_the_form_that_was_typed(tmp_path):
     assert Started(*place).command("site") == "./slipway dev deploy"
     assert typed.command("site") == "ansible-playbook site.yml -i inventories/dev"
     assert typed.command("promote") == "ansible-playbook slipway.platform.promote -i inventories/dev"
-    advice = with_verbs("run site.yml --tags postgres", typed.door(), typed.ansible)
+    advice = with_verbs("run `site.yml --tags postgres`", typed.door(), typed.ansible)
     assert advice == "run ansible-playbook site.yml -i inventories/dev --tags postgres"

@@ -25,7 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.du
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Credential, owner_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import COMMAND, InPod, Login
 
-_TOO_OLD = "\nThis psql is too old to run a dump safely. Raise postgres_image_generation in the inventory, and run site.yml."
+_TOO_OLD = "\nThis psql is too old to run a dump safely. Raise postgres_image_generation in the inventory, and run `site.yml`."
 _REPORT_BYTES = 1 << 16
 _RECODED = "The dump is in UTF-16, as PowerShell's > writes it. That may have changed letters and line ends."
 _REORDERED = "Inherited columns now come first in {}. Check each SELECT * and each INSERT without column names on them."
@@ -151,5 +151,5 @@ def _clear(psql: InPod, stage: staging.Staging) -> list[str]:
 
 
 def _lacking(adapter: Adapter) -> list[str]:
-    step = "If the service needs one, add it to the database's params.extensions in score.yaml, run site.yml, and load again."
+    step = "If the service needs one, add it to the database's params.extensions in score.yaml, run `site.yml`, and load again."
     return [f"Extensions that the service's role can't create were left out: {', '.join(adapter.lacking)}. {step}"] if adapter.lacking else []

@@ -142,7 +142,7 @@ class DatabaseFacts:
 
 def look(psql: Psql, database: str) -> DatabaseFacts:
     if not psql(f"SELECT 1 FROM pg_database WHERE datname = {literal(database)};\n").strip():
-        raise NotFound(f"the server has no database {database}; run site.yml, which creates it")
+        raise NotFound(f"the server has no database {database}; run `site.yml`, which creates it")
     found = read_json(psql(enter(database) + _LOOK), "the output of psql")
     settings = [Setting(*each) for each in found["settings"]]
     return DatabaseFacts(**{**found, "extensions": dict(found["extensions"]), "settings": settings})

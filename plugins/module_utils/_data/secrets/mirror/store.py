@@ -41,7 +41,7 @@ class Mirrored(Store):
         """Write an empty version, since a deleted one is taken for an accident, and stops every run."""
         if name in self._former and not self._former[name].in_cluster:
             move = f"from Secrets Manager to {self.folder.product}"
-            raise Conflict(f"the secret {name} has yet to move {move}: run site.yml first")
+            raise Conflict(f"the secret {name} has yet to move {move}: run `site.yml` first")
         there = bool(self.folder.read(name).entries.get(ENTRY)) and ensure.put(self.folder, name, {ENTRY: ""}, "", check_mode)
         return bool(self._mirror and self._mirror.remove(name, check_mode)) or there
 

@@ -109,7 +109,7 @@ class _Handover:
             found = self.client.find(DEPLOYMENT, labels=f"{NAME}=flagger") or self.client.find(DEPLOYMENT, fields="metadata.name=flagger")
             here = [each["spec"]["template"]["spec"]["containers"][0] for each in found if each["metadata"]["namespace"] == place.namespace]
             if not found:
-                yield "Flagger does not run in the cluster: before you commit, run site.yml with --tags charts"
+                yield "Flagger does not run in the cluster: before you commit, run `site.yml --tags charts`"
             elif not here:
                 item = f"{{name: flagger, namespace: {found[0]['metadata']['namespace']}}}"
                 raise InvalidInput(f"nothing was written, because Flagger does not run in {place.namespace}: add {item} to slipway_charts")

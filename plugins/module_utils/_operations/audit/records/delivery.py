@@ -75,13 +75,13 @@ def rollback(records: Records) -> Iterator[Fact]:
     if records.given["pulls"]:
         return
     if unfinished := history.unfinished(records.revisions):
-        yield from (failed(records, f"{text}, and nothing has rolled it back", "repeat its command, or run playbooks/rollback.yml") for text in unfinished)
+        yield from (failed(records, f"{text}, and nothing has rolled it back", "repeat its command, or run `playbooks/rollback.yml`") for text in unfinished)
     elif now := history.current(records.revisions):
         coverage = Coverage.of("the history of releases", without=["a rollback itself"])
         text = f"if a release is not ready in time, its run restores revision {now.number}"
         yield configured(records, text, coverage)
     else:
-        yield failed(records, "the cluster keeps no release that could be restored", "run site.yml")
+        yield failed(records, "the cluster keeps no release that could be restored", "run `site.yml`")
 
 
 def deployed(records: Records) -> Iterator[Fact]:
@@ -113,7 +113,7 @@ def as_code(records: Records) -> Iterator[Fact]:
         yield failed(records, "its inventory has changes that are in no commit", "commit them with Git")
     if names:
         more = f" and {len(names) - _SHOWN} more" if len(names) > _SHOWN else ""
-        yield failed(records, f"the inventory differs from the settings that were applied: {', '.join(names[:_SHOWN])}{more}", "run site.yml")
+        yield failed(records, f"the inventory differs from the settings that were applied: {', '.join(names[:_SHOWN])}{more}", "run `site.yml`")
     if not inventory.dirty and not names:
         before = "; the hosted zone, the keys that sign and the roles of people and pipeline were there before" if records.result("eks") else ""
         coverage = Coverage.of("the inventory", "the applied settings", without=["changes that were made by hand"])

@@ -28,7 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload
 
 _FRESH = timedelta(days=7)
-_SCAN = "run playbooks/scan.yml, and let the pipeline repeat it each day"
+_SCAN = "run `playbooks/scan.yml`, and let the pipeline repeat it each day"
 
 
 @dataclass(frozen=True)
@@ -76,11 +76,11 @@ def _scan_of(records: Records, image: str, saved: _Scan | None) -> Iterator[Fact
     if last is None:
         yield failed(subject, "no scan of it is signed, or saved on this machine", _SCAN)
     elif last.sample:
-        yield failed(subject, "was scanned with the sample database only", "run playbooks/scan.yml where grype's database can be reached", last.time)
+        yield failed(subject, "was scanned with the sample database only", "run `playbooks/scan.yml` where grype's database can be reached", last.time)
     elif records.now - last.time > _FRESH:
         yield failed(subject, f"its last scan is older than {duration(_FRESH)}", _SCAN, last.time)
     elif last.problem:
-        yield unknown(subject, f"its scan has no result: {last.problem}", "fix that, and run playbooks/scan.yml", last.time)
+        yield unknown(subject, f"its scan has no result: {last.problem}", "fix that, and run `playbooks/scan.yml`", last.time)
     else:
         text = f"was scanned; findings: {len(last.exploited)}, known to be exploited: {sum(last.exploited)}"
         gaps = (f"{gap} in the scan of {image}" for gap in last.coverage.unexamined)
@@ -125,9 +125,9 @@ def _admission(records: Records) -> Fact:
         return proven(subject, "refused a digest that was never released, in a dry run", coverage)
     if all(client.get(kind, None, admission.name(records.namespace)) for kind in (admission.POLICY, admission.BINDING)):
         return unknown(
-            subject, "has a policy for images, but a dry run did not meet it", "ask for the right to patch Deployments; if you have it, run site.yml"
+            subject, "has a policy for images, but a dry run did not meet it", "ask for the right to patch Deployments; if you have it, run `site.yml`"
         )
-    return failed(subject, "admits images that nobody has verified", "set slipway_admission: {enabled: true}, and run site.yml")
+    return failed(subject, "admits images that nobody has verified", "set slipway_admission: {enabled: true}, and run `site.yml`")
 
 
 def tested(records: Records) -> Iterator[Fact]:

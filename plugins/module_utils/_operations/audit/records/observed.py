@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.verif
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import FAIL, PASS
 
 Judge = Callable[[Records], Iterable[Fact]]
-_AGAIN = "run site.yml --tags observability"
+_AGAIN = "run `site.yml --tags observability`"
 _RECEIVER = "add a person or a pager to observability_receivers, and " + _AGAIN
 _ARRIVES = "whether an alert arrives"
 _ADDON = "amazon-cloudwatch-observability"
@@ -34,7 +34,7 @@ def _made(records: Records) -> Mapping[str, Any]:
 def _by_provider(in_cluster: Judge, on_aws: Callable[[Records, CloudWatch], Iterable[Fact]]) -> Judge:
     def of(records: Records) -> Iterable[Fact]:
         if _made(records).get("profile", "off") == "off":  # other tools may do the work
-            return [fallback(failed(records, "observability_profile is off", "set observability_profile: minimal, and run site.yml"))]
+            return [fallback(failed(records, "observability_profile is off", "set observability_profile: minimal, and run `site.yml`"))]
         if "cloudwatch" in _made(records):
             return on_aws(records, records.context.once("cloudwatch", lambda: CloudWatch.of(_made(records), records.site["aws"]["profile"])))
         return in_cluster(records)

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Folder, Given, Settings
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.status import judge, task
 
-_DRILL = "run playbooks/drill.yml"
+_DRILL = "run `playbooks/drill.yml`"
 
 
 def _with_backups(facts: Callable[[Records, Settings], Iterator[Fact]]) -> Callable[[Records], Iterator[Fact]]:
@@ -68,7 +68,7 @@ def backups(records: Records, settings: Settings) -> Iterator[Fact]:
             gaps = [restored_by, *drill.coverage.unexamined]
             yield configured(subject, check["reason"], Coverage.of(points, without=gaps))
         else:
-            yield (failed if verdict is Verdict.BAD else unknown)(subject, check["reason"], "run playbooks/backup.yml")
+            yield (failed if verdict is Verdict.BAD else unknown)(subject, check["reason"], "run `playbooks/backup.yml`")
     yield from _unsaved(records)
 
 

@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.audit
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import judge
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.evidence import PASS
 
-_AGAIN = "run site.yml"
+_AGAIN = "run `site.yml`"
 _NO_PAGE = "/.well-known/slipway-audit"  # a request for a real page might change the service's data
 _NO_BINDING = ("dns", "route")
 
@@ -116,7 +116,7 @@ def https(records: Records) -> Iterator[Fact]:
             HttpEndpoint(url, records.ca_file).get(_NO_PAGE)
             yield proven(service, f"{url} answered, with a certificate that is valid for it", Coverage.of(url))
         except SSLCertVerificationError as error:
-            yield failed(service, f"the certificate of {url} is not trusted: {error.verify_message}", "run playbooks/certificates.yml -e renew=true")
+            yield failed(service, f"the certificate of {url} is not trusted: {error.verify_message}", "run `playbooks/certificates.yml -e renew=true`")
         except FAILURES as error:
             yield _read(records, service, f"not proven: {url} does not answer this machine ({type(error).__name__})")
 

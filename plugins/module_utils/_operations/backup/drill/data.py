@@ -49,7 +49,7 @@ class Data:
                 each.logged = its.span is not None
                 each.rpo = max(0.0, (now - (its.span[1] if its.span else its.points[-1].at)).total_seconds())
             else:
-                step = "run backup.yml, which saves it or shows why that fails"
+                step = "run `backup.yml`, which saves it or shows why that fails"
                 self.outcome.mark(each.part.name, "backup", Verdict.BAD, [f"the backup storage has no backup of it: {step}"])
         return [each for each in parts if each.rpo is not None]
 
@@ -88,7 +88,7 @@ class Data:
         each.point, copy = point.name or stamp(point.at), self.copies[each.part]
         with self._step("Comparing", "content", [each]):
             if point.fingerprint is None:
-                raise NotFound(f"the restore point {each.point} has no fingerprint of its source to compare with: run backup.yml")
+                raise NotFound(f"the restore point {each.point} has no fingerprint of its source to compare with: run `backup.yml`")
             each.fingerprint = fingerprint_of(kind, each.part, copy)
             problems = [*compared(point.fingerprint, each.fingerprint), *filter(None, [each.part.doubt(point.changed)])]
             read = f"the {each.count:,} rows or files of the restore point {each.point}"

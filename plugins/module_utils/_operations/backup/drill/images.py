@@ -20,7 +20,7 @@ def read(context: BackupContext, site: Mapping[str, Any]) -> tuple[Coverage, lis
     repository, request = saved.Saved(context.store), Request.of(site)
     coverage = Coverage.of("all data of the repository state")
     if fault := repository.fault():
-        return coverage, [f"{fault}. Run backup.yml, which repairs it, and saves the images anew"]
+        return coverage, [f"{fault}. Run `backup.yml`, which repairs it, and saves the images anew"]
     state, second = repository.newest(), context.store.given.settings.registry
     serving = history.current(state.revisions)
     running = sorted(images_of(serving.manifests if serving else ()))
@@ -30,7 +30,7 @@ def read(context: BackupContext, site: Mapping[str, Any]) -> tuple[Coverage, lis
     embedded = [image for image in own if folder and saved.has_place_for(image, state.registry)]
     problems = []
     if lacking := repository.lacks(embedded):
-        problems.append(f"the backup storage lacks the image {listed(lacking)}, or a layer of it: run backup.yml")
+        problems.append(f"the backup storage lacks the image {listed(lacking)}, or a layer of it: run `backup.yml`")
     if second:
         problems += images.unreadable(own, second, request.access)
     copied = own if second else embedded

@@ -162,7 +162,7 @@ def fence(box: Sandbox, namespace: str, pod: str) -> Object:
     """Start the fence with the image of a pod of PostgreSQL, and return its manifest without waiting."""
     live = box.client.get(POD, namespace, pod)
     if live is None:
-        raise NotFound(f"the pod {namespace}/{pod} does not exist, and the drill takes its tools from that image: run site.yml")
+        raise NotFound(f"the pod {namespace}/{pod} does not exist, and the drill takes its tools from that image: run `site.yml`")
     original = twins.tools(live)
     for each in _settings(box.client, [original]).values():
         box.put(twins.settings(each, each["data"]))

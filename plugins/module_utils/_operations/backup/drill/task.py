@@ -104,11 +104,11 @@ def _look(client: Client, context: BackupContext, backend: StateBackend, params:
     guests = [each["name"] for each in context.results.get("guests", {}).get("environments", ())]
     namespaces = searched(backend, [*params["own_namespaces"], *(part.namespace for part in parts)], client, guests)
     unknown = claims.undeclared(client, parts, namespaces)
-    step = f"list it in {NAME}.claims, as saved or as dispensable, and run site.yml"
+    step = f"list it in {NAME}.claims, as saved or as dispensable, and run `site.yml`"
     unsaved = [f"nobody saves the claim {listed(unknown)}: {step}"] if unknown else []
     outcome.note(ENVIRONMENT, "claims", Coverage.of(f"the claims in {listed(namespaces)}"), unsaved)
     if context.params.get("rds_name") and "backups" not in context.results.get("postgres", {}):  # RDS has no claim that would show this
-        undeclared = "the role postgres has not declared the databases of RDS yet, so none was restored: run site.yml"
+        undeclared = "the role postgres has not declared the databases of RDS yet, so none was restored: run `site.yml`"
         outcome.mark(ENVIRONMENT, "databases", Verdict.BAD, [undeclared])
     missing: list[str] = []
     if context.store:
@@ -116,7 +116,7 @@ def _look(client: Client, context: BackupContext, backend: StateBackend, params:
             with outcome.recovering():
                 secrets = saved.newest(context.store).mounted()
             missing = services.unsaved(client, context.params["services_namespace"], secrets)
-            stale = [f"the backup storage lacks today's value of the secret {listed(missing)}: run backup.yml"] if missing else []
+            stale = [f"the backup storage lacks today's value of the secret {listed(missing)}: run `backup.yml`"] if missing else []
             outcome.note(ENVIRONMENT, "secrets", Coverage.of("the secrets that services mount"), stale)
     # A run declares its claims and saves its secrets at its end.
     if (unknown or missing) and (run := before or changing(backend, backend.store())):

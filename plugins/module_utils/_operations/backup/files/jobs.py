@@ -124,7 +124,7 @@ class Jobs:
             read = f"slice {number} of {health.SLICES} of their data"
             coverage = Coverage.of(f"the structure of {points_}", read, without=["the other slices of the older data"])
         fault = self._restic(part).fault(number)
-        step = "Run backup.yml, which repairs it, and names the restore points that are lost"
+        step = "Run `backup.yml`, which repairs it, and names the restore points that are lost"
         return Survey(coverage, [f"{fault}. {step}"] if fault else [], kept.lost), kept
 
     def record(self, part: Part, point: Point) -> Mapping[str, Any]:
@@ -196,7 +196,7 @@ class Jobs:
     def _work(self, name: str, namespace: str, part: Part, source: Source, task: Mapping[str, Any], granted: access.Access | None = None) -> Work:
         results = self.context.results
         if not (image := results.get("backup", {}).get("image")):
-            raise NotFound(f"{self.context.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run site.yml", early=True)
+            raise NotFound(f"{self.context.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run `site.yml`", early=True)
         file = Path(results.get("registry", {}).get("pull_secret_file") or "")
         return Work(name, namespace, part.name, source, task, image, file.read_bytes() if file.is_file() else b"", granted)
 

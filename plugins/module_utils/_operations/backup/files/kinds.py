@@ -171,7 +171,7 @@ class Volume:
         else:
             fitting = [each for each in self.jobs.points(part) if target is None or each.at <= target]
         if not fitting:
-            raise NotFound(f"the backup storage has no such restore point of {part.name}: backup.yml -e list=true shows them")
+            raise NotFound(f"the backup storage has no such restore point of {part.name}: `backup.yml -e list=true` shows them")
         return fitting[-1]
 
     def _restore(self, part: Part, point: Point, label: str, elsewhere: str) -> Copy:
@@ -287,7 +287,7 @@ class Mysql(Served):
 
     def _server(self, part: Part) -> User:
         if not (users := self._users(part)):
-            raise NotFound(f"the namespace {part.namespace} has no server for {part.name}: run site.yml --tags mysql first")
+            raise NotFound(f"the namespace {part.namespace} has no server for {part.name}: run `site.yml --tags mysql` first")
         return users[0]
 
 

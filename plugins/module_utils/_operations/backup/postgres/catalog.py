@@ -164,7 +164,7 @@ class Catalog:
 
     def _plan(self, bases: Sequence[Backup], timeline: int, what: str, *target: str, last: str = "", at: datetime | None = None) -> Plan:
         if not bases:
-            raise NotFound(f"the backup storage has no backup of PostgreSQL that leads to {what}; backup.yml -e list=true shows the kept range")
+            raise NotFound(f"the backup storage has no backup of PostgreSQL that leads to {what}; `backup.yml -e list=true` shows the kept range")
         # The log leads on from an older backup, and repairs a page that was sound there.
         backup = min(reversed(bases), key=lambda each: (self.has_lost(each), each.damaged))
         options = [f"--set={backup.label}", *target, *(["--target-action=promote"] if target else [])]
@@ -188,7 +188,7 @@ class Catalog:
         backups = self._until(moment)
         if not backups or not (era := self.eras[backups[-1].era]).timelines:
             before = f" before {written(moment)}" if moment else ""
-            raise NotFound(f"the backup storage has no backup of PostgreSQL with its WAL{before}; backup.yml -e list=true shows the kept range")
+            raise NotFound(f"the backup storage has no backup of PostgreSQL with its WAL{before}; `backup.yml -e list=true` shows the kept range")
         signs = [(each.begun, each.number) for each in era.timelines]
         signs += [(each.started, each.timeline) for each in self.backups if self.eras[each.era] is era]
         _, number = max(sign for sign in signs if moment is None or sign[0] <= moment)

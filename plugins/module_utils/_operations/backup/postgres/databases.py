@@ -125,7 +125,7 @@ class Databases:
 
     def _need_owner(self, database: str) -> None:
         if not self.psql(f"SELECT 1 FROM pg_roles WHERE rolname = {literal(owner_of(database))};\n").strip():
-            raise NotFound(f"the server has no role {owner_of(database)} to own {database}; run site.yml, which creates it")
+            raise NotFound(f"the server has no role {owner_of(database)} to own {database}; run `site.yml`, which creates it")
 
 
 def _checked(label: str) -> str:

@@ -54,7 +54,7 @@ class Postgres:
     def save(self, parts: Sequence[Part], name: str, *, quick: bool = False, prove: bool = False) -> list[Point]:
         """A quick point with a proof serves only the drill that asks for it, and is not listed."""
         if not (server.serves(pod := self._pod()) and server.history(pod)):
-            raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run site.yml")
+            raise NotReady(f"PostgreSQL can't be saved: the pod {self._namespace}/{server.POD} does not run with backups; run `site.yml`")
         live = self._live
         if not (quick and prove):  # a drill must not repair what it tests
             with self._ticker.during("Saving PostgreSQL"):
@@ -209,7 +209,7 @@ class Postgres:
 
     def _need_server(self) -> None:
         if not server.serves(self._pod()):
-            step = "restore.yml without a service brings back the whole server" if self.absent() else "run site.yml"
+            step = "restore.yml without a service brings back the whole server" if self.absent() else "run `site.yml`"
             raise NotReady(f"the pod {self._namespace}/{server.POD} does not serve; {step}")
 
     def _pod(self) -> Object | None:

@@ -46,7 +46,7 @@ def survey(live: Server, log: Wal, recover: Callable[[datetime], None], now: dat
         log = Wal(today, live.rows(today), log.end)
         if new:
             said = "; ".join([_named(new), *log.kept("").lost])
-            return Survey(coverage, [f"{said}. Run backup.yml, which makes a full backup"])
+            return Survey(coverage, [f"{said}. Run `backup.yml`, which makes a full backup"])
     lost = log.kept("").lost
     for moment in [in_turn(moments, now)] if (moments := log.old_moments()) else []:
         try:

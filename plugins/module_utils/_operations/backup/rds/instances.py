@@ -32,7 +32,7 @@ class Instances:
     def live(self) -> Instance:
         found = read.instance(self.aws, self.name)
         if found is None:
-            raise NotFound(f"RDS has no instance {self.name} in {self.aws.region}; run site.yml, which names the way to its data")
+            raise NotFound(f"RDS has no instance {self.name} in {self.aws.region}; run `site.yml`, which names the way to its data")
         return found
 
     def copies(self, label: str = "") -> list[tuple[str, Instance]]:

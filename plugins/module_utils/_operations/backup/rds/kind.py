@@ -143,7 +143,7 @@ class Rds:
         with self._ticker.during(f"Checking the indexes of {part.database}"):
             found = indexes.damage(server.psql, server.as_recovered(part.database), self._context.progress)
         if not saved:
-            return [*found, f"the backup storage has no dump of {part.database}; run backup.yml"]
+            return [*found, f"the backup storage has no dump of {part.database}; run `backup.yml`"]
         try:
             at = self._load(part, saved[-1], "dump", server).at
         except (CommandFailed, Conflict) as error:
@@ -233,7 +233,7 @@ class Rds:
         elif log:
             at = (target.at if isinstance(target, Point) else target).replace(microsecond=0)
             return self._instances.from_log(label, log, at), at
-        raise NotFound(f"RDS no longer has this backup of {self._name}: backup.yml -e list=true shows the others")
+        raise NotFound(f"RDS no longer has this backup of {self._name}: `backup.yml -e list=true` shows the others")
 
     def _entered(self, instance: Instance, parts: Sequence[Part], label: str, at: datetime) -> Databases:
         """Log in with the managed password: RDS calls an instance available before it has set that."""
@@ -284,7 +284,7 @@ class Rds:
     @cached_property
     def _live(self) -> Databases:
         if not self._result["secret_arn"].startswith("arn:"):
-            raise NotReady(f"the instance {self._name} does not exist yet; run site.yml")
+            raise NotReady(f"the instance {self._name} does not exist yet; run `site.yml`")
         return self._at(self._result["host"], self._result["secret_arn"])
 
     @cached_property

@@ -81,7 +81,7 @@ def _plan_return(swaps: Swaps, request: Request, saved: Sequence[Part]) -> Plan:
     parts = [part for part in saved if earlier.state == DONE and earlier.touches([part])]
     if not parts:
         names = ", ".join(part.name for part in saved)
-        raise InvalidInput(f"{request.to} keeps no old data of {names}, or its run has not ended; see status.yml")
+        raise InvalidInput(f"{request.to} keeps no old data of {names}, or its run has not ended; see `status.yml`")
     return Plan(parts, _action(request, parts, f"the kept copy {request.to}"), {}, [])
 
 

@@ -121,7 +121,7 @@ def backup_restore(params: dict[str, Any], check_mode: bool, progress: Progress)
     if not request.service:
         raise InvalidInput("service is empty: name the service whose data is to return. Leave the variable out only to rebuild the whole environment")
     if not request.to:
-        raise InvalidInput(f"to is missing: add -e to=..., and {moments.FORMS}. To see the restore points, run backup.yml -e list=true")
+        raise InvalidInput(f"to is missing: add -e to=..., and {moments.FORMS}. To see the restore points, run `backup.yml -e list=true`")
     swaps = Swaps.of(context_of(params["site"], progress, with_store=False))
     if begun := swaps.interrupted(bring.PLAYBOOK, asdict(request)):
         return _resumed(swaps, begun, check_mode)

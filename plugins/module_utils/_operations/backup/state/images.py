@@ -83,7 +83,7 @@ def unreadable(images: Sequence[str], second: Registry, access: Access) -> list[
             try:
                 _read(connect(second.host), _in(second, image).repository, str(image.digest))
             except (NotFound, Conflict) as error:
-                step = "Delete it there, and run backup.yml"
+                step = "Delete it there, and run `backup.yml`"
                 problems.append(f"the copy of {image} in {second.prefix} is damaged or gone: {error.message}. {step}")
     return problems
 

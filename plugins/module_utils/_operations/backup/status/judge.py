@@ -31,15 +31,15 @@ def backup(kept: Kept, objectives: Objectives, began: datetime, now: datetime, n
         newest, limit = kept.points[-1].at, pause
         said = f"saved {_ago(newest, now)}"
     elif now - began - covered(nights, began, now) <= pause:
-        return Verdict.NOT_YET, "it waits for its first backup; to save now, run backup.yml"
+        return Verdict.NOT_YET, "it waits for its first backup; to save now, run `backup.yml`"
     else:
         # The part may be new, or its job may never have worked.
-        return Verdict.UNKNOWN, "it has no backup; run backup.yml"
+        return Verdict.UNKNOWN, "it has no backup; run `backup.yml`"
     if newest > now + SKEW:
         return Verdict.UNKNOWN, "its last backup is from the future; correct the clock of this machine or of the cluster"
     if now - newest - covered(nights, newest, now) <= limit:
         return Verdict.GOOD, said
-    return Verdict.BAD, f"{said}; the limit is {duration(limit)}; run backup.yml"
+    return Verdict.BAD, f"{said}; the limit is {duration(limit)}; run `backup.yml`"
 
 
 def proven(judged: Judged, part: Part, kept: Kept) -> Judged:
@@ -54,14 +54,14 @@ def drill(last: Fact | None, objectives: Objectives, began: datetime | None, now
     """Judge the last drill. Without a recent one, nothing is known to be broken, nor to work."""
     if last is None:
         young = began is not None and now - began <= objectives.drill
-        return Verdict.NOT_YET if young else Verdict.UNKNOWN, "there has been none; run drill.yml"
+        return Verdict.NOT_YET if young else Verdict.UNKNOWN, "there has been none; run `drill.yml`"
     if not passed(last):
         return Verdict.BAD, f"failed {_ago(last.time, now)}: {restored.cause(last)}"
     if last.time > now + SKEW:
-        return Verdict.UNKNOWN, "its record is from the future; correct the clock, and run drill.yml"
+        return Verdict.UNKNOWN, "its record is from the future; correct the clock, and run `drill.yml`"
     said = "; ".join(filter(None, (f"passed {_ago(last.time, now)}", restored.figures(last), "" if last.predicate.get("by") else "not signed")))
     said = restored.coverage(last).told(said)
-    return (Verdict.GOOD, said) if now - last.time <= objectives.drill else (Verdict.UNKNOWN, f"{said}; the next one is overdue: run drill.yml")
+    return (Verdict.GOOD, said) if now - last.time <= objectives.drill else (Verdict.UNKNOWN, f"{said}; the next one is overdue: run `drill.yml`")
 
 
 def _ago(moment: datetime, now: datetime) -> str:

@@ -64,7 +64,7 @@ def _began(context: BackupContext) -> datetime:
         if history.name == context.store.history:
             began: datetime = history.began
             return began
-    raise NotFound(f"the cluster saves nothing to {context.store.location} yet; run site.yml")
+    raise NotFound(f"the cluster saves nothing to {context.store.location} yet; run `site.yml`")
 
 
 def _parts(context: BackupContext, objectives: Objectives, began: datetime, nights: Sequence[Span] = ()) -> Iterator[Finding]:
@@ -91,7 +91,7 @@ def _in_time(kind: Kind, parts: Sequence[Part]) -> list[Kept]:
 
     Thread(target=ask, daemon=True).start()
     if not wait([answer], SECONDS).done:
-        raise Unreachable(f"its restore points were not listed within {SECONDS} s; to wait longer, run backup.yml -e list=true")
+        raise Unreachable(f"its restore points were not listed within {SECONDS} s; to wait longer, run `backup.yml -e list=true`")
     return answer.result()
 
 

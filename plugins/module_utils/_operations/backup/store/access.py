@@ -165,7 +165,7 @@ def grant(store: Store, namespace: str, repository: str, program: str = "restic"
     if client is None:
         if check_mode:
             return replace(wish.access, changed=True, location=store.location)
-        raise NotFound("this environment has no cluster yet: run site.yml")
+        raise NotFound("this environment has no cluster yet: run `site.yml`")
     changed = not check_mode and _prepare(wish)
     if not check_mode:
         ensure_namespace(client, namespace, RESTRICTED)

@@ -298,7 +298,7 @@ def _left_behind(planned: Plan, made: Store, people: Mapping[str, list[str]]) ->
     elif keys.GENERATED in lost and isinstance(where, Folder):
         yield (
             f"the key of the backup storage has changed, and only {where.key_file} opens it now:"
-            " keep a copy of it, or put the earlier key in its place and run site.yml again"
+            " keep a copy of it, or put the earlier key in its place and run `site.yml` again"
         )
     if memory.location and (memory.location, memory.id) != (made.location, made.id):
         other = "" if memory.id == made.id else ", which has none of those backups"

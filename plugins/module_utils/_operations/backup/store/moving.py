@@ -35,12 +35,12 @@ def catch_up(store: Store, parts: Iterable[Part]) -> list[str]:
     left, warnings = printable(memory.left), []
     pods = client.find(POD, namespace, _SERVER) if namespace else []
     if any(pod["metadata"].get("annotations", {}).get(PLACE) != store.location for pod in pods):
-        return [f"PostgreSQL still archives its WAL in {left}: keep that place, and run site.yml with all roles"]
+        return [f"PostgreSQL still archives its WAL in {left}: keep that place, and run `site.yml` with all roles"]
     try:
         if namespace and (count := _copy(store, _earlier(store, memory.left))):
             store.progress(f"Fetched {count:,} files of PostgreSQL's WAL from {left}")
     except SlipwayError as error:
-        step = f"Copy the missing files of {store.path('postgres')}/archive by hand; backup.yml -e list=true shows gaps"
+        step = f"Copy the missing files of {store.path('postgres')}/archive by hand; `backup.yml -e list=true` shows gaps"
         warnings.append(f"the last WAL in {left} was not fetched: {error.message}. {step}")
     remember(client, store.given, replace(memory, left=""))
     return warnings

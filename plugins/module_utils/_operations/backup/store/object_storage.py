@@ -138,7 +138,7 @@ class Absent:
         return []
 
     def write(self, name: str, content: bytes) -> None:  # noqa: ARG002
-        raise NoBucket("the bucket of the backup storage does not exist: run site.yml, which creates it")
+        raise NoBucket("the bucket of the backup storage does not exist: run `site.yml`, which creates it")
 
     def delete(self, name: str) -> None:
         pass

@@ -85,7 +85,7 @@ class Restic:
         """Return all snapshots. restic leaves out a damaged one and succeeds, so any complaint is an error here."""
         done = self.run("snapshots", "--json", "--no-lock", deadline=600)
         if re.search(r"Ignoring|failed to load|could not load", done.stderr):
-            step = f"Run backup.yml, which moves a damaged file of the folder snapshots to {_ASIDE}; or do that by hand"
+            step = f"Run `backup.yml`, which moves a damaged file of the folder snapshots to {_ASIDE}; or do that by hand"
             raise self.error(1, f"{done.stderr}\n{step}")
         return list(answers.parsed(done.stdout, "restic") or ())
 

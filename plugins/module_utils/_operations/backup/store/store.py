@@ -117,7 +117,7 @@ class Store:
         if not _is_repository(repository):
             raise InvalidInput(f"{repository!r} is no name of a repository: write up to 63 small letters, digits and hyphens")
         if not self.history:
-            raise NotFound(f"this cluster has no history in the backup storage {self.location} yet: run site.yml")
+            raise NotFound(f"this cluster has no history in the backup storage {self.location} yet: run `site.yml`")
         return f"{HISTORIES}/{self.history}/{repository}"
 
     def password_of(self, repository: str) -> str:
@@ -157,7 +157,7 @@ def opened(given: Given, progress: Progress, check_mode: bool = False) -> Store:
         store = store or Store(given, object_storage.of(given, progress), "", "", progress)
         return replace(store, history=store.history or "new")
     if store is None:
-        raise NotFound(f"{given.settings.store.location} has no backup storage: run site.yml to create it, or correct {NAME}.store")
+        raise NotFound(f"{given.settings.store.location} has no backup storage: run `site.yml` to create it, or correct {NAME}.store")
     return store
 
 

@@ -52,7 +52,7 @@ def backup_velero(params: dict[str, Any], check_mode: bool, progress: Progress) 
     except SlipwayError as error:
         if params["required"]:
             raise
-        return Result(warnings=[f"Velero saves nothing until site.yml --tags backup passes: {error.message}"])
+        return Result(warnings=[f"Velero saves nothing until `site.yml --tags backup` passes: {error.message}"])
 
 
 def ensure(client: Client, request: Request, given: Given, of_charts: list[str], progress: Progress) -> Result:

@@ -139,7 +139,7 @@ def test_a_canary_that_fails_on_the_other_side_returns(town, go, inside):
     arrived(town, inside)
 
 
-@pytest.mark.parametrize(("namespace", "account", "advice"), [("ingress", "gateway", "run site.yml"), ("hello", "till", "when it has ended")])
+@pytest.mark.parametrize(("namespace", "account", "advice"), [("ingress", "gateway", "run `site.yml`"), ("hello", "till", "when it has ended")])
 def test_a_caller_outside_keeps_the_gate_open_until_a_later_run(town, go, namespace, account, advice):
     go(False)
     town.pod(namespace, "late", account, inside=False)

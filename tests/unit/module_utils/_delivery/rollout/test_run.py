@@ -233,7 +233,7 @@ def test_a_person_aborts(town, go, tmp_path):
 
 def test_an_urgent_version_skips_all_steps(town, go, tmp_path):
     go(version(tmp_path, "1"))
-    with pytest.raises(InvalidInput, match=r"run playbooks/rollout\.yml"):
+    with pytest.raises(InvalidInput, match=r"run `playbooks/rollout\.yml"):
         go(version(tmp_path, "2"), word="abort")
     go(version(tmp_path, "2"), word="full")
     assert (image(town), town.weights, town.signed) == ("2", [], [])

@@ -37,7 +37,7 @@ def look(backups: bool = False, failing: str = "", **given: Any) -> tuple[Result
         asked[name] = options
         if name == failing:
             raise Unreachable("no answer")
-        progress(f"{name}: run drill.yml")
+        progress(f"{name}: run `drill.yml`")
         return ANSWERS[name]
 
     site = {

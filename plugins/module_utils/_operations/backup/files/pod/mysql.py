@@ -78,5 +78,5 @@ def _login(server: Mapping[str, str]) -> tuple[list[str], dict[str, str]]:
     # The server's own file of users is the only place in its namespace that follows a rotation.
     found = re.search(r"^ALTER USER '(.+)'@'%' IDENTIFIED BY '(.+)';$", Path(server["users"]).read_text(), re.MULTILINE)
     if not found:
-        raise InvalidInput(f"{server['users']} names no user with a password: run site.yml")
+        raise InvalidInput(f"{server['users']} names no user with a password: run `site.yml`")
     return [*_CLIENT, "--protocol=tcp", f"--host={server['host']}", f"--port={server['port']}", f"--user={found[1]}"], {**os.environ, "MYSQL_PWD": found[2]}
