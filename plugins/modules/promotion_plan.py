@@ -148,6 +148,16 @@ options:
     description: Whether only the plan that waits in O(store) may be carried out. If none waits, RV(stands) is true.
     type: bool
     default: false
+  ask_gates:
+    description: With V(false), the module only resolves the images. It returns no verdicts, and V(defer) as the outcome.
+    type: bool
+    default: true
+    version_added: 0.1.0
+  not_before:
+    description: Time in RFC 3339 for which to wait before anything is read, such as the end of a soak. A time more than a minute ahead has no effect.
+    type: str
+    default: ""
+    version_added: 0.1.0
   store_optional:
     description: Whether to go on if the cluster of O(store) can't be asked, with the files of this machine.
     type: bool

@@ -18,6 +18,7 @@
 - name: Resolve the image digests
   slipway.platform.promotion_plan:
     show: false
+    ask_gates: false
   module_defaults:
     slipway.platform.promotion_plan: "{{ lookup('slipway.platform.promotion', 'planning') }}"
   register: __plan

@@ -40,6 +40,7 @@
 - name: Record the applied settings
   ansible.builtin.import_tasks: ../applied.yml
 
-# The release may fail after it has used them.
+# The release may fail after it has used them. A new secret changes a result.
 - name: Save the new secrets
   ansible.builtin.import_tasks: ../save_state.yml
+  when: __slipway_ended is changed # noqa: no-handler

@@ -118,6 +118,7 @@ class Saved:
     """A saved plan with its verdicts at that time. ``created``: RFC 3339. Each list contains dictionaries with a ``service``.
 
     ``commit``: the one that a pipeline promotes, "" for other requests; None in plans of releases that kept none in the environment.
+    ``commits``: the real commits, if services lie in several repositories; ``commit`` is then a name for them all.
     ``uncommitted``: the files of the settings that differed from the last commit.
     """
 
@@ -130,6 +131,7 @@ class Saved:
     commit: str | None = None
     shipment: Shipment | None = None
     uncommitted: Sequence[str] = ()
+    commits: Sequence[str] = ()
 
     def fits(self, commit: str) -> bool:
         """Tell whether the plan may be that of a commit. Either hash may be shortened, or unknown."""
@@ -142,6 +144,7 @@ def document(saved: Saved) -> dict[str, Any]:
     beside = {name: list(getattr(saved, name)) for name in _JUDGED}
     commit: dict[str, Any] = {} if saved.commit is None else {"commit": saved.commit}
     beside |= {"uncommitted": list(saved.uncommitted)} if saved.uncommitted else {}
+    beside |= {"commits": list(saved.commits)} if saved.commits else {}
     commit |= {"shipment": asdict(saved.shipment)} if saved.shipment else {}
     return {**saved.plan.content, "hash": saved.plan.hash, "created": saved.created, "outcome": saved.outcome, **commit, **beside}
 
@@ -172,6 +175,7 @@ def parse(value: Any, path: str) -> Saved:
         saved = Saved(plan, value["created"], value["outcome"], **{name: value[name] for name in _JUDGED}, commit=value.get("commit"))
         shipment = Shipment(**value["shipment"]) if "shipment" in value else None
         saved = replace(saved, shipment=shipment, uncommitted=tuple(value.get("uncommitted", ())))
+        saved = replace(saved, commits=tuple(value.get("commits", ())))
         held = value["hash"]
     except (KeyError, TypeError) as error:
         raise InvalidInput(f"{path} is not a plan: {type(error).__name__}: {error}", plan=path) from None

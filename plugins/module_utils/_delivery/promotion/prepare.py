@@ -84,6 +84,7 @@ class Request:
     sent: Sequence[Mapping[str, Any]] | None = None
     descriptions: Mapping[str, Mapping[str, str]] | None = None
     way_back: Mapping[str, Any] | None = None
+    asks_gates: bool = True
 
 
 @dataclass(frozen=True)
@@ -155,9 +156,11 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     differs = _differences(request, held.plan, today, here) if held else ()
     since = differs if request.saved else ()
     plan = held.plan if held and not differs else today  # the approvals are for its hash
+    if not request.asks_gates:
+        return _resolved(plan, _commit_of(plan, request, held), now)
     drilled = _drilled(request, plan, here, trust) if policy.needs(DRILLS) else Facts()
     judged = [_judge(request, change, plan, policy, list(looked.values()), drilled, trust, connect, now) for change in plan.changes]
-    effects = request.carry(plan.changes) if request.carry else ()
+    effects = _effects(request, plan)
     verdicts = _verdicts(judged, _refused(plan, since, effects), bool(request.commit))
     stands = _may_stand(request, verdicts) and _stands(today, here)
     if stands and request.begun and _was_carried_out(request.begun.plan, today, recorded):
@@ -243,6 +246,16 @@ def _differences(request: Request, held: Plan, today: Plan, here: Environment) -
 
 def _awaited(verdict: Verdict) -> Verdict:
     return replace(verdict, outcome="defer") if verdict.outcome == "deny" and verdict.code in waiting.AWAITED else verdict
+
+
+def _effects(request: Request, plan: Plan) -> Sequence[Mapping[str, Any]]:
+    return request.carry(plan.changes) if request.carry else ()
+
+
+def _resolved(plan: Plan, commit: str, now: datetime) -> Prepared:
+    """Return the images of a plan that no gate has judged."""
+    unjudged = _prepared(plan, [], [], (), commit, now)
+    return replace(unjudged, plan={**unjudged.plan, "outcome": "defer"}, outcome="defer")
 
 
 def _unbuilt(request: Request, plan: Plan, now: datetime) -> Prepared:

@@ -128,6 +128,7 @@ def _statement(request: Request, change: Change, before: Sequence[Record], line:
         "containers": dict(request.containers.get(change.service, {})),
         **_described(request, change),
         **({"commit": saved.commit} if saved.commit else {}),
+        **({"commits": list(saved.commits)} if saved.commits else {}),
         **({"uncommitted": list(saved.uncommitted)} if saved.uncommitted else {}),
     }
     fields = {

@@ -146,7 +146,8 @@ def _indented(rows: Sequence[Sequence[str]]) -> list[str]:
 def _services(saved: Saved, versions: Mapping[str, str], known: Commits) -> list[str]:
     planned = saved.plan
     # An image names the last commit that changed it. The settings may come from a later one.
-    shipped = f" for commit {saved.commit[:12]}" if saved.commit else ""
+    hashes = [commit[:12] for commit in saved.commits or [saved.commit or ""]]
+    shipped = f" for commit {' and '.join(hashes)}" if saved.commit else ""
     origin = f" from {planned.upstream}" if planned.upstream else ""
     kind = "Rollback in" if all(change.rollback for change in planned.changes) else f"Promotion{origin} to"
     rows = [_service(change, versions.get(change.service, ""), planned.state.running.get(change.service, ""), known) for change in planned.changes]

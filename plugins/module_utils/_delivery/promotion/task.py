@@ -12,12 +12,13 @@ from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import attention
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, foretold_if
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress, foretold_if
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import SHIPS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Registries, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
@@ -51,9 +52,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.d
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.options import signer
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.documents import Store
 
+_LONGEST_WAIT = 60
+
 
 def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress, started: Started) -> prepare.Prepared:
     """Run ``promotion_plan``. The plan is saved in check mode, too, because saving it is the purpose of the module."""
+    _wait_until(params.get("not_before", ""), Clock(), progress)
     namespace = next((one["namespace"] for one in params["environments"] if one["name"] == params["environment"]), "")
     kept, entries, _ = _kept(params, namespace or "", check_mode)
     reached = access(params)
@@ -62,8 +66,8 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
         named.check_request(params["named"], request, entries)
     with Registries(reached) as connect:
         prepared = prepare.prepare(request, connect, utc_now())
-        prepared = _with_origin(prepared, params, started)
-        saved = plan.parse(prepared.plan, "the plan")
+        saved = _with_origin(prepared, request, params, started)
+        prepared = replace(prepared, plan=plan.document(saved))
         commits = report.commits(saved.plan, connect) if params["show"] else {}
     if request.resume and (request.kept is None or request.kept.stopped):
         end = "nothing would be resumed" if check_mode else "there is nothing to resume"
@@ -86,17 +90,35 @@ def promotion_plan(params: dict[str, Any], check_mode: bool, progress: Progress,
     return report.keep(prepared, Path(params["save"])) if params["save"] else prepared
 
 
-def _with_origin(prepared: prepare.Prepared, params: Mapping[str, Any], started: Started) -> prepare.Prepared:
+def _wait_until(moment: str, clock: Clock, progress: Progress) -> None:
+    if not moment:
+        return
+    seconds = (timestamps.parse(moment, "not_before") - clock.now()).total_seconds()
+    if 0 < seconds <= _LONGEST_WAIT:
+        progress(Passing("waiting for the gates to open"))
+        clock.sleep(seconds)
+
+
+def _with_origin(
+    prepared: prepare.Prepared,
+    request: prepare.Request,
+    params: Mapping[str, Any],
+    started: Started,
+) -> plan.Saved:
     """Note who has asked, and which settings no commit has. The plan's hash covers neither."""
     saved = plan.parse(prepared.plan, "the plan")
+    held = request.saved or (request.kept.saved if request.kept else None)
+    if held and held.commit == saved.commit:
+        saved = replace(saved, commits=held.commits)
     if SHIPS in os.environ:  # it has checked the commit itself
-        shipment = plan.Shipment(**read_json(os.environ[SHIPS], SHIPS))
-        saved = replace(saved, shipment=shipment)
+        told = read_json(os.environ[SHIPS], SHIPS)
+        commits = tuple(told.pop("commits", ()))
+        saved = replace(saved, shipment=plan.Shipment(**told), commits=commits)
     elif params["show"] and not prepared.recorded:
         inventories = [started.folder / name for name in started.inventories]
         settings = inputs.of_settings(started.folder, [*inventories, Path(params["policy"])])
         saved = replace(saved, uncommitted=inputs.uncommitted(started.folder, settings))
-    return replace(prepared, plan=plan.document(saved))
+    return saved
 
 
 def _explained(prepared: prepare.Prepared, saved: plan.Saved) -> prepare.Prepared:

@@ -42,6 +42,7 @@ class Request:
     rollback: str | None = None
     provision: str | None = None
     resume: str | None = None
+    not_before: str | None = None
 
     @classmethod
     def read(cls, value: Value) -> Request:
@@ -209,6 +210,7 @@ class Promotion:
             "manifests": previewed.get("diff", whole),
             "sent": sent,
             "rolling_out": previewed.get("begun", False),
+            "not_before": request.not_before or "",
             **({"provisions": provisions} if goal else {}),
             **({} if save is None else {"save": save}),
         }
