@@ -28,12 +28,14 @@
       loop_control: {loop_var: __slipway_stage_step}
       vars:
         __steps:
-          - tasks/node_image.yml: "{{ cluster_provider == 'kind' and kind_result is not defined }}"
+          - tasks/node_image.yml: "{{ slipway.order.node_image }}"
           - tasks/registry.yml: "{{ not slipway.guest_of }}"
+          - tasks/cluster_early.yml: "{{ slipway.order.cluster_early }}"
           - tasks/kept_images.yml: "{{ slipway.kept.all }}"
-          - tasks/image.yml: "{{ not slipway.kept.all or slipway.tagged | length > 0 }}"
-          - tasks/bypassed.yml: "{{ checkout | default(false) | bool and __slipway_deploys | default(false) }}"
+          - tasks/image.yml: "{{ slipway.has_step.image }}"
+          - tasks/bypassed.yml: "{{ slipway.has_step.bypassed }}"
           - tasks/tagged.yml: "{{ tag is defined and not ansible_check_mode }}"
+          - tasks/other_images.yml: "{{ deploy_service is defined }}"
       tags: always
 
     - name: Name the roles for --list-tasks

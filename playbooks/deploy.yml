@@ -25,13 +25,9 @@
           vars:
             __steps:
               # In the first run with backups, the point before a migration needs it earlier than the CronJobs do.
-              - tasks/backup_image.yml: "{{ slipway.saves_files and release_result is defined and not slipway.backups.image }}"
-              - tasks/release.yml
-            release_services: "{{ slipway.services }}"
-            release_images: "{{ slipway.kept.images if slipway.kept.all else image_result.images | default({}) }}"
-            release_imported: "{{ image_result.imported | default({}) | combine(slipway.kept.imported) }}"
-            release_signer: "{{ promotion_signer | default({}) }}"
-            release_registry: "{{ slipway.registry_access }}"
+              - tasks/backup_image.yml: "{{ slipway.has_step.backup_image }}"
+              - tasks/release_checkout.yml: "{{ slipway.order.release }}"
+              - tasks/release_failed.yml: "{{ slipway.order.release_failed }}"
           tags: always
 
         - name: Include the later roles that the tags select

@@ -18,9 +18,15 @@
   tasks:
     - name: Ensure the cluster and its services
       ansible.builtin.import_tasks: tasks/provision.yml
+      notify: Note that provisioning has changed something
 
     - name: Name the roles for --list-tasks
       ansible.builtin.import_tasks: "{{ 'tasks/listed/provision.yml' | slipway.platform.when_listed }}"
+
+  handlers:
+    - name: Note that provisioning has changed something
+      ansible.builtin.set_fact:
+        __slipway_repaired: true
 
   post_tasks:
     - name: End the stage

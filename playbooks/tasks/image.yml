@@ -2,11 +2,12 @@
 - name: Build the service images
   ansible.builtin.import_role:
     name: slipway.platform.image
+    tasks_from: "{{ __slipway_part | default('main') }}"
     public: false
     rolespec_validate: false
   vars:
     image_registry: "{{ slipway.registry_access }}"
-    image_services: "{{ [] if slipway.kept.all else __slipway_score.builds }}"
+    image_services: "{{ slipway.builds }}"
     image_tagged: "{{ slipway.tagged }}"
     image_lock_file: "{{ slipway.images_lock }}"
     image_refresh: "{{ (refresh | default('')).split(',') | map('trim') | select | list }}"

@@ -2,6 +2,7 @@
 - name: Ensure the gateway
   ansible.builtin.import_role:
     name: slipway.platform.ingress
+    tasks_from: "{{ __slipway_part | default('main') }}"
     public: false
     rolespec_validate: false
   module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}

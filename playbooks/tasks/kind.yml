@@ -2,6 +2,7 @@
 - name: Ensure the kind cluster
   ansible.builtin.import_role:
     name: slipway.platform.kind
+    tasks_from: "{{ __slipway_part | default('main') }}"
     public: false
     rolespec_validate: false
   vars:
@@ -10,6 +11,6 @@
     kind_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
     kind_kubectl: "{{ slipway_state_dir }}/bin/kubectl"
     kind_ports: "{{ [{'host': ingress_http_port, 'node': 30080}, {'host': ingress_https_port, 'node': 30443}] }}"
-    kind_registries: "{{ [{'host': registry_result.host} | combine(registry_result.node_host)] if registry_result.node_host is defined else [] }}"
+    kind_registries: "{{ slipway.node_registries }}"
     kind_oidc: "{{ slipway.login }}"
   tags: kind

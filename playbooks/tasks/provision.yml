@@ -6,19 +6,19 @@
   loop_control: {loop_var: __slipway_role}
   vars:
     __steps:
-      - prefetch.yml: "{{ cluster_provider == 'kind' and kind_result is not defined and not ansible_check_mode }}"
+      - release_first.yml: "{{ slipway.order.release_first }}"
+      - prefetch.yml: "{{ slipway.order.prefetch }}"
       - "{{ slipway.steps.cluster }}"
       - late_lease.yml: "{{ __slipway_lease.held | default(none) is false or __slipway_start.again | default(false) }}"
-      - observability_cluster.yml: "{{ cluster_provider != 'kind' and slipway.observed }}"
+      - observability_cluster.yml: "{{ slipway.has_step.observability_cluster }}"
       # Before anything is applied. A rebuild has no credentials yet; the role checks again.
-      - observability_stack.yml: "{{ slipway.stack.checked_first and not slipway.opening.rebuilds }}"
+      - observability_stack.yml: "{{ slipway.has_step.observability_stack }}"
       - rebuild/records.yml: "{{ slipway.opening.rebuilds }}"
       # Before the roles with data, whose pods may wait for the store's mount.
       - backup_store.yml: "{{ slipway.backups | length > 0 }}"
       - openshift.yml: "{{ ingress_provider == 'openshift' }}"
-      - mesh_first.yml: "{{ slipway.mesh.first | length > 0 and (slipway.opening.rebuilds or not (ingress_result | default({})).mesh | default(false)) }}"
-      - "{{ slipway.steps.ingress }}"
-      - "{{ slipway.steps.postgres }}"
+      - mesh_first.yml: "{{ slipway.has_step.mesh_first }}"
+      - "{{ slipway.steps.gateway_and_postgres }}"
       - "{{ slipway.steps.servers }}"
       - "{{ slipway.steps.secrets }}"
       # Before the charts, because one of them may pull the services into the cluster.

@@ -19,7 +19,7 @@
         release_bindings: "{{ slipway.providing }}"
         release_secrets: "{{ secrets_result.delivered }}"
         release_gateway: "{{ ingress_result }}"
-        release_telemetry: "{{ (observability_result | default({})).otlp | default(slipway.otlp if __slipway_observes_last | default(false) else {}) }}"
+        release_telemetry: "{{ slipway.telemetry }}"
         release_aws_profile: "{{ slipway.aws.profile }}"
         release_monitoring: "{{ observability_result | default({}) }}"
         release_rollout_signer: "{{ __signer }}"
@@ -32,8 +32,7 @@
         # Nothing may keep a rollback waiting.
         release_backups: >-
           {{ lookup('slipway.platform.site') if slipway.backups and not (unsaved | default(false) | bool or rollback | default(false) | bool) else {} }}
-        release_migrate_again: >-
-          {{ ([migrate_again | default('')] | flatten | join(',')).split(',') | map('trim') | select | list }}
+        release_migrate_again: "{{ slipway.run.migrate_again }}"
         release_migrate_command: "{{ lookup('slipway.platform.playbook_command', 'site', migrate_again='SERVICE') }}"
         release_tools: "{{ slipway.tools }}"
         release_undo: "{{ not rollback | default(false) | bool }}"
@@ -49,7 +48,7 @@
         # render.yml changes nothing in the cluster.
         release_flagger: "{{ slipway.flagger | combine({} if __tree is defined else {'kubeconfig': slipway.kubeconfig}) }}"
         release_tree_objects: >-
-          {{ secrets_result.objects | default(undef('deliver the secrets again first, with site.yml --tags secrets: an earlier release of Slipway did not keep
+          {{ secrets_result.objects | default(undef('deliver the secrets again first, with `site.yml --tags secrets`: an earlier release of Slipway did not keep
           the manifests of that') if release_tree and secrets_result.provider | default('') == 'aws' else []) }}
       tags: release
   always:

@@ -15,5 +15,5 @@
     aws_profile: "{{ slipway.registry_access.aws_profile }}"
   vars:
     __images: "{{ image_result.images.values() | map(attribute='reference') }}"
-  when: not slipway.kept.all and __slipway_score.builds | length > 0
+  when: slipway.builds | length > 0
   tags: image

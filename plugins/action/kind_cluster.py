@@ -4,4 +4,4 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import action
 
 _CONSTRAINTS = {"required_if": [("state", "present", ("image", "kind", "kubectl", "nodes", "audit_policy"))]}
-ActionModule = action(task.kind_cluster, _CONSTRAINTS)
+ActionModule = action(task.kind_cluster, _CONSTRAINTS, background=True)

@@ -65,4 +65,8 @@ options:
         description: The tag that the run adds to the images. A promotion finds their description by it.
         type: str
         default: ""
+      only:
+        description: The only service that V(keep) builds in an environment without promotions. The others stay as they run.
+        type: str
+        default: ""
 """

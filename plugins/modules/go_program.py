@@ -21,7 +21,7 @@ extends_documentation_fragment: [slipway.platform.controller, slipway.platform.s
 attributes:
   async:
     support: full
-    description: Compiles in the background if there is something to compile, and the connection is V(local).
+    description: Compiles in the background, with the lowest priority, if there is something to compile, and the connection is V(local).
   check_mode:
     support: full
     description: Reports which programs would be compiled, and returns the paths that they will have.
@@ -105,6 +105,8 @@ modules:
   type: dict
 """
 
+import os
+
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.slipway.platform.plugins.module_utils._base import ansible, documented
 from ansible_collections.slipway.platform.plugins.module_utils._images.go import task
@@ -112,6 +114,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.go import
 
 def main() -> None:
     module = AnsibleModule(documented.own_options(DOCUMENTATION), supports_check_mode=True)
+    os.nice(19)  # in the background, it takes only the time that the run's own steps leave
     ansible.run(module, lambda: task.go_program(module.params, module.check_mode, lambda _line: None))
 
 

@@ -1,3 +1,4 @@
+#!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Code: plugins/module_utils/_infra/kind/task.py
@@ -15,6 +16,7 @@ description:
     known token with which kind joins nodes.
   - Some settings cannot change while the nodes exist (image, ports, zones, subnets, audit policy). If one of them differs, the module fails and names the
     difference.
+  - Calls for the same cluster take turns, so a later task waits for one with C(async) and C(poll=0).
   - Lets the API server accept tokens of O(login). The first time, this restarts the API server, which is unavailable for some seconds.
 options:
   name:
@@ -183,14 +185,51 @@ options:
     description: Time limit for the cluster to become ready, in seconds.
     type: int
     default: 180
+  login:
+    description: The company's login (OpenID Connect). If it is missing, people can't use their tokens.
+    type: dict
+    suboptions:
+      issuer_url:
+        description: Issuer in the tokens (C(iss)).
+        type: str
+        required: true
+      client_id:
+        description: Audience in the tokens (C(aud)).
+        type: str
+        required: true
+      username_claim:
+        description: Claim that contains the user name.
+        type: str
+        default: sub
+      groups_claim:
+        description: Claim that contains the groups.
+        type: str
+        default: groups
+      prefix:
+        description: Prefix for the names of users and groups, which separates them from those of Kubernetes.
+        type: str
+        default: "sso:"
+      required_claims:
+        description: Claims that a token must contain, with their values.
+        type: dict
+        default: {}
+      scopes:
+        description: Scopes to ask for, besides C(openid). Some providers only name the groups if C(groups) is among them.
+        type: list
+        elements: str
+        default: [email, profile]
+      ca_file:
+        description: File with the CA of the provider's certificate in PEM, if it is not a public one.
+        type: path
 requirements:
   - Root, and podman.
   - cryptography >= 46
   - kubernetes >= 35.0.0
-extends_documentation_fragment:
-  - slipway.platform.company_login
-  - slipway.platform.controller
+extends_documentation_fragment: [slipway.platform.controller]
 attributes:
+  async:
+    support: full
+    description: Works in the background if there is something to do, and the connection is V(local).
   check_mode:
     description: Reports what would be done. The version of a cluster that does not exist yet is unknown.
     support: full
@@ -285,3 +324,16 @@ after:
   type: dict
   returned: success
 """
+
+from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.slipway.platform.plugins.module_utils._base import ansible, documented
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import task
+
+
+def main() -> None:
+    module = AnsibleModule(documented.own_options(DOCUMENTATION), supports_check_mode=True)
+    ansible.run(module, lambda: task.kind_cluster(module.params, module.check_mode, lambda _line: None))
+
+
+if __name__ == "__main__":
+    main()

@@ -161,6 +161,11 @@ options:
   pull_secret_file:
     description: Docker C(config.json) with the credentials that the cluster uses for pulling the images.
     type: path
+  wait:
+    description: Whether to wait until the servers are ready.
+    type: bool
+    default: true
+    version_added: 0.1.0
   timeout:
     description: Time limit for all servers to become ready, in seconds.
     type: int

@@ -87,7 +87,7 @@ domain:
 services:
   description:
     - Properties of each service, by name. A service whose images are all given by digest has a build of V(null). C(requests) are the totals of a pod, in
-      cores and bytes.
+      cores and bytes. C(needs) is a hash of its resources.
   returned: success
   type: dict
   sample:
@@ -107,6 +107,8 @@ services:
       requests: {cpu: 0.05, memory: 67108864}
       processes: {worker: {replicas: 1, requests: {cpu: 0.05, memory: 67108864}}}
       cron: {tidy: {schedule: 0 3 * * *, time_zone: UTC, suspend: false, requests: {cpu: 0.05, memory: 67108864}}}
+      needs: 9d4b7c0e1a2f3b58
+      strategy: rolling
       guards: [smoke]
       migrates: true
       objectives: {availability: 99.9}

@@ -230,6 +230,7 @@ services:
     hello:
       image: localhost:5001/hello@sha256:0f3d6d5d6b1d3f5b8a3c6f0e5a7b9c1d2e3f405162738495a6b7c8d9e0f10213
       config_hash: 5c1a64d3f0e2b798
+      needs: 9d4b7c0e1a2f3b58
       secret_versions: {hello-cache: 8f2e, hello-db: 41aa}
       replicas: 2
       url: https://hello.localhost:8443/

@@ -22,6 +22,8 @@ POSSIBLE = {
     "backup": ["backup_image", "backup_admitted", "backup"],
 }
 """All files that ``slipway.steps`` may name."""
+POSSIBLE["starts"] = ["ingress", "redis"]
+POSSIBLE["gateway_and_postgres"] = ["start_together", *POSSIBLE["ingress"], *POSSIBLE["postgres"]]
 POSSIBLE["keeping"] = [name for role in ("ingress", "postgres", "servers", "secrets", "charts", "observability") for name in POSSIBLE[role]]
 
 

@@ -459,6 +459,10 @@ def test_a_module_for_the_background_has_no_options_from_fragments(name: str) ->
     assert documented.own_options(plugin("modules", name).DOCUMENTATION) == documented.options(name)
 
 
+def test_the_cluster_repeats_the_fragment_of_the_login_exactly() -> None:
+    assert documented.options("kind_cluster")["login"] == documented.options("cluster_access")["login"]
+
+
 @for_all(module_names())
 def test_a_module_documents_itself(name: str) -> None:
     module = plugin("modules", name)

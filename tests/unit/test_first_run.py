@@ -62,3 +62,30 @@ def test_the_background_builds_the_images_that_the_role_asks_for(role, builds):
 
     assert asked("prefetch.yml") == asked(builds)
     assert role == "ingress" or compiled("prefetch.yml") == compiled(builds) != []
+
+
+BUILDS = {"builds": [{"name": "hello"}], "resources": {"redis": [{"service": "hello", "resource": "cache"}]}}
+BUILDING = {"slipway_stage": "build", "__slipway_deploys": True, "__slipway_score": BUILDS}
+
+
+@pytest.mark.parametrize(
+    ("given", "early"),
+    [
+        ({}, True),
+        ({"kind_result": {"name": "slipway-local"}}, False),
+        ({"ansible_check_mode": True}, False),
+        ({"ansible_skip_tags": ["kind"]}, False),
+        ({"__slipway_score": {}}, False),
+    ],
+)
+def test_a_new_cluster_starts_while_the_services_are_built(given, early):
+    assert Environment("local", **(BUILDING | given)).of("slipway.order.cluster_early") is early
+
+
+def test_only_in_a_new_cluster_the_gateway_and_redis_start_beside_postgres():
+    def steps(is_first):
+        given = {"slipway_stage": "provision", "__slipway_first": is_first, "__slipway_score": BUILDS}
+        return Environment("local", **given).of("[slipway.steps.starts, slipway.steps.gateway_and_postgres]")
+
+    assert steps(True) == [["ingress.yml", "redis.yml"], ["start_together.yml", "postgres.yml", "ingress.yml"]]
+    assert steps(False) == [[], ["ingress.yml", "postgres.yml"]]

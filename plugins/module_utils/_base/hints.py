@@ -21,11 +21,8 @@ SCRIPT = "_SLIPWAY_SCRIPT"
 VERBS = "_SLIPWAY_VERBS"
 """./slipway, make and the pipelines set this environment variable. Without it, a person has typed ansible-playbook."""
 _INSTALLED = ("ansible_collections", "slipway", "platform")
-# A playbook that a message tells to run, unless the next words speak of another environment or of options that can't be read here.
-_NAMED = re.compile(
-    r"(?:(?P<lead>\b(?:[Rr]un|see|with|until) )|(?<=[:;] )(?=[a-z/]+\.yml -e))(?:playbooks/)?(?P<playbook>[a-z]+)\.yml"
-    r"(?P<options>(?:(?: with)? (?:--tags |-e \w+=)\w+(?:,\w+)*(?![\w=<]|[./:@-]\w))*+)(?![\w/]| (?:-|there\b|in |for |on |or |with -|with the tag))"
-)
+# Backticks mark a playbook that a message tells to run in this environment, with its options.
+_NAMED = re.compile(r"`(?:playbooks/)?(?P<playbook>[a-z]+)\.yml(?P<options>(?: (?:--tags |-e \w+=)[\w,]+)*)`")
 
 
 def command(door: str, start: str, playbook: str, variables: Mapping[str, object]) -> str:
@@ -41,18 +38,17 @@ def command(door: str, start: str, playbook: str, variables: Mapping[str, object
 
 
 def with_verbs(message: str, door: str, start: Callable[[str], str] | None = None) -> str:
-    """Replace the playbooks that a message tells to run by their verbs. Modules name playbooks, because they also run in other people's plays.
+    """Replace the playbooks that a message has in backticks by their verbs. Modules name playbooks, because they also run in other people's plays.
 
     ``start``: without a door, it returns the call of ansible-playbook for a playbook.
     """
 
     def verb(found: re.Match[str]) -> str:
         variables = {name or "tags": value for name, value in re.findall(r"(?:--tags |-e (\w+)=)(\S+)", found["options"])}
-        words = spelled(found["playbook"], variables) if found["playbook"] != "restore" else []  # which may mean a service, or everything
-        if not words:
+        if not spelled(found["playbook"], variables):
             return found[0]
         call = start(found["playbook"]) if start else ""
-        return f"{found['lead'] or ''}{command(door, call, found['playbook'], variables)}"
+        return command(door, call, found["playbook"], variables)
 
     return _NAMED.sub(verb, message) if (door or start) and ".yml" in message else message
 

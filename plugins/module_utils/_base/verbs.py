@@ -93,6 +93,7 @@ _REQUESTER = {"requester": Option("NAME", "your name in the record; by default y
 _PATIENCE = {"patience": Option("SECONDS", "wait so long for a rollout, and leave the rest to a later run", variable="release_patience")}
 _TAKE_OVER = {"take-over": Option("", "do not wait for another run that changes the environment")}
 _DEPLOY = {
+    "service": Option("SERVICE", "build and release only this service", variable="deploy_service"),
     "tag": Option("NAME", "give the built images this tag, by which a promotion finds them"),
     "role": Option("ROLE,...", "run only these roles, such as ingress or image,release", variable="tags"),
     "checkout": Option("", "release the checkout where promotions arrive; this needs a bypass"),

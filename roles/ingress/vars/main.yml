@@ -1,4 +1,5 @@
 ---
+__ingress_waits: true
 __ingress_runs: "{{ ingress_provider == 'local' and ingress_state == 'present' }}"
 __ingress_mistakes: "{{ __ingress_checks | rejectattr('that') }}"
 __ingress_checks:

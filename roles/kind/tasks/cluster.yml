@@ -24,4 +24,6 @@
     volumes: "{{ __kind_node_image.volumes | default(omit, true) }}"
     snapshots: "{{ __kind_node_image.snapshots | default(omit, true) }}"
     timeout: "{{ kind_timeout }}"
+  async: "{{ __kind_async }}"
+  poll: 0
   register: __kind_cluster

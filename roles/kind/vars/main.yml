@@ -4,3 +4,5 @@ __kind_upstream_image: docker.io/kindest/node:v1.36.4@sha256:099e049362a1526b2db
 
 # Without the groups, which concern permissions in the cluster.
 __kind_login: "{{ kind_oidc | dict2items | rejectattr('key', 'equalto', 'access') | items2dict }}"
+
+__kind_async: 0

@@ -65,6 +65,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
     pulling = [{"name": PULL_SECRET, "type": "kubernetes.io/dockerconfigjson", "key": ".dockerconfigjson", "path": params["pull_secret_file"]}]
     objects = [*flatten(manifests(servers, versions, used | kept)), *read_secrets(pulling if servers.pull_secret else [], servers.namespace, check_mode)]
     request = Request(servers.type, servers.namespace, tuple(objects), timeout=float(params["timeout"]), check=check_mode)
+    request = replace(request, wait=params.get("wait", True))
     if client and servers.type == "mysql" and not check_mode:
         _forget_migrations(client, servers, used | kept)
     applied = applying.apply(client, request, progress) if client else applying.apply_to_nothing(request)

@@ -197,15 +197,20 @@ class Admission:
         """Return the entries that differ from the last one of their service. A promotion of what runs already differs, too."""
         last = {each.service: each for each in self._state.kept.entries}
         promotes = self._purpose == "promote"
-        alias = self._state.scope.get("tag") or ""
-        entries = [replace(each, alias=alias if each.tag else "") for each in entries]
-        entries = [
-            replace(each, alias=last[each.service].alias) if not alias and each.service in last and replace(last[each.service], alias="") == each else each
-            for each in entries
-        ]
+        entries = [self._with_alias(entry, last.get(entry.service)) for entry in entries]
         news = [each for each in entries if last.get(each.service) != each or (promotes and each.promoted and not last[each.service].promoted)]
         order = max([self._now.timestamp(), *(each.order + 1 for each in last.values())])
         return [replace(each, records=len(self._state.records.records), order=order) for each in news]
+
+    def _with_alias(self, entry: Entry, last: Entry | None) -> Entry:
+        """Note the tag that this run adds to the service's image. Without one, an unchanged entry keeps its own."""
+        scope = self._state.scope
+        is_built_now = (scope.get("only") or entry.service) == entry.service
+        if scope.get("tag") and is_built_now:
+            return replace(entry, alias=scope["tag"] if entry.tag else "")
+        plain_entry = replace(entry, alias="")
+        is_unchanged = last is not None and replace(last, alias="") == plain_entry
+        return replace(entry, alias=last.alias) if last and is_unchanged else plain_entry
 
 
 def _described(listed: Listed, definitions: Sequence[Object]) -> Description:

@@ -4,11 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Any, ClassVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.back import back, without_records
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.checkout import Listed
@@ -51,6 +52,8 @@ def choose(state: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chos
         manifests = runnable(state.current.manifests, state.current if state.current.restores else None)
         return Chosen(definitions=list(manifests), warnings=history.doubts([state.current]))
     warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {state.unknown}"] if state.unknown else []
+    if purpose == "keep" and state.scope.get("only") and not state.promoted:
+        return _deploying_one(state, listed, state.scope["only"])
     if purpose != "promote" and not state.promoted:
         return Chosen(warnings=warnings if purpose == "render" else [])
     served = state.served([each.name for each in listed])
@@ -67,6 +70,26 @@ def as_released(state: ReleaseState, listed: Sequence[Listed]) -> Chosen:
     return replace(_keeping(state, listed, state.served([each.name for each in listed]), True, []), notes=[])
 
 
+def _deploying_one(state: ReleaseState, listed: Sequence[Listed], name: str) -> Chosen:
+    """As in a promotion, services without a build come along, and one that has never run stays out."""
+    built = [service.name for service in listed if service.built]
+    if name not in built:
+        raise InvalidInput(f"there is no service {name} that is built from source; there are: {', '.join(built) or 'none'}")
+    if state.unknown:
+        cause = f"it is unknown what the other services run, so {name} can't be deployed alone"
+        raise Unreachable(f"{cause}: {state.unknown}. Deploy all services")
+    names = [service.name for service in listed]
+    coming = {name, *(set(names) - set(built))}
+    staying = {other: served for other, served in state.served(names).items() if other not in coming}
+    chosen = _keeping(state, listed, staying, False, [])
+    return _leaving_out(chosen, listed, set(names) - coming - staying.keys())
+
+
+def _leaving_out(chosen: Chosen, listed: Sequence[Listed], absent: Collection[str]) -> Chosen:
+    sources = ["" if service.name in absent else source for service, source in zip(listed, chosen.sources, strict=True)]
+    return replace(chosen, sources=sources)
+
+
 def _promoting(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken, now: datetime) -> Chosen:
     """Services without a build have no versions: they come with the others. A promotion of all services also removes those that the checkout lacks."""
     coming = {each.name for each in listed if promotion.covers(each.name) or not each.built}
@@ -79,8 +102,7 @@ def _promoting(state: ReleaseState, listed: Sequence[Listed], served: Mapping[st
     chosen = replace(_with(chosen, listed, taken), candidates=found)
     # A neighbour that has never arrived needs no secret and no database yet.
     absent = set() if state.unknown else {service.name for service in listed} - coming - served.keys()
-    sources = ["" if service.name in absent else source for service, source in zip(listed, chosen.sources, strict=True)]
-    return replace(chosen, sources=sources)
+    return _leaving_out(chosen, listed, absent)
 
 
 def _returning(state: ReleaseState, listed: Sequence[Listed], served: Mapping[str, Served], promotion: Promotion, taken: Taken) -> Chosen:

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
@@ -22,6 +23,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.admissi
 
 def serving_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Chosen:
     scope = params["scope"]
+    if scope["purpose"] == "checkout" and scope.get("only"):
+        raise InvalidInput("a bypass releases the whole checkout: leave out the service")
     if scope["purpose"] == "checkout":
         return Chosen()
     listed = checkout.listed(params["services"], Path(scope["project_dir"]))

@@ -116,6 +116,7 @@ def _describe(context: Context) -> dict[str, Any]:
     return {
         "image": context.image_of(context.workload.main),
         "config_hash": render.config_hash(context),
+        "needs": render.needs_hash(context),
         "secret_versions": configuration.secret_versions(context),
         "replicas": context.replicas,
         "url": urls[0] if urls else None,

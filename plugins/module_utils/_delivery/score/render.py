@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -126,6 +128,14 @@ def render_all(found: Sequence[Context], settings: Settings, with_namespace: boo
         if count > 1:
             raise InvalidInput(f"two services create the same {name[0]} {name[1]}; rename a service, container, process or resource")
     return manifests
+
+
+def needs_hash(context: Context) -> str:
+    """Hash what a service asks of provisioning."""
+    resources = context.workload.resources.values()
+    needs = {item.name: [item.type, item.resource_class, item.id, dict(item.params)] for item in resources}
+    text = json.dumps(needs, sort_keys=True, default=str)
+    return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
 def config_hash(context: Context) -> str:

@@ -242,9 +242,14 @@ def _images(found: Sequence[Context]) -> list[dict[str, Any]]:
     return [{"image": str(image), "repository": image.folder, "services": sorted(services)} for image, services in sorted(used.items(), key=str)]
 
 
+def _strategy(context: Context) -> str:
+    settings = {**context.workload.rollout, **context.service.rollout}
+    return str(settings.get("strategy", rollout.ROLLING))
+
+
 def _guards(context: Context) -> list[str]:
     """Return the settings that only a run of Slipway can carry out during a release."""
-    workload, strategy = context.workload, {**context.workload.rollout, **context.service.rollout}.get("strategy", rollout.ROLLING)
+    workload, strategy = context.workload, _strategy(context)
     wanted = {
         f"rollout.strategy: {strategy}": strategy != rollout.ROLLING,
         "smoke": workload.smoke.get("requests") or workload.smoke.get("command"),
@@ -307,6 +312,8 @@ def _describe(context: Context) -> dict[str, Any]:
         "autoscales": context.autoscaling is not None,
         "requests": pod.requests(context),
         **processes.describe(context),
+        "needs": render.needs_hash(context),
+        "strategy": _strategy(context),
         "guards": _guards(context),
         "migrates": workload.migration is not None,
         "objectives": dict(workload.objectives),

@@ -138,6 +138,12 @@ class Environment:
         """Access for roles that also run images, whose nodes need the pull secret."""
         return {**self.registry_access, "pull_secret_file": self.results.of("registry").get("pull_secret_file", "")}
 
+    @property
+    def node_registries(self) -> list[dict[str, Any]]:
+        """The way of embedded nodes to the registry, if it differs from that of builds."""
+        registry = self.results.of("registry")
+        return [{"host": registry["host"], **registry["node_host"]}] if "node_host" in registry else []
+
     # --- resources of services
 
     @property
@@ -230,6 +236,19 @@ class Environment:
         """The images that this run keeps: of services, and those that they name by tag. ``all``: it releases nothing of the checkout."""
         given = {name: self.serving.get(name, {}) for name in ("images", "imported", "requested", "way_back")}
         return {**given, "all": self.serving.get("keeps_all", False)}
+
+    @property
+    def builds(self) -> list[Mapping[str, Any]]:
+        """The services that a run of site.yml builds."""
+        kept = self.kept
+        return [] if kept["all"] else [build for build in self.score.get("builds") or () if build["name"] not in kept["images"]]
+
+    @property
+    def checkout(self) -> dict[str, Any]:
+        """The ``images`` and the ``imported`` ones that site.yml releases."""
+        kept, built = self.kept, self.results.of("image")
+        own_images = {} if kept["all"] else built.get("images", {})
+        return {"images": {**own_images, **kept["images"]}, "imported": {**built.get("imported", {}), **kept["imported"]}}
 
     @property
     def tagged(self) -> list[Mapping[str, Any]]:

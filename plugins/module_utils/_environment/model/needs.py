@@ -38,6 +38,7 @@ _OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "
 """The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
 
 _BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVERS}
+_MARKS = ("allowed", "deploys", "cluster_started", "released_first", "release_failed", "repaired")
 _OF_A_PROMOTION = ("cluster_result", "registry_result", "postgres_result", "secrets_result", "ingress_result")
 
 
@@ -54,13 +55,31 @@ class Switches:
     deploys: bool = False  # the stage deploy follows in this run
     failover: bool = False
     offline: bool = False
+    migrate_again: Sequence[str] = ()
+    has_lease: bool = False
+    observes_last: bool = False  # provisioning has left observability for the end of the run
+    in_site: bool = False  # the stage provision, between the two others of site.yml
+    cluster_started: bool = False  # a new cluster starts in the background
+    released_first: bool = False  # the release came before provisioning
+    release_failed: bool = False  # that release failed
+    repaired: bool = False  # provisioning has changed something
 
     @classmethod
     def read(cls, value: Value, is_set: Callable[[str], bool]) -> Switches:
         options = {name: is_on(value(name)) for name in ("rollback", "take_over", "checkout", "provision")}
-        marks = {name: is_set(f"__slipway_{name}") for name in ("allowed", "deploys")}
-        offline = is_on(value("slipway_offline"))
-        return cls(**options, **marks, plan=is_set("plan"), failover=is_set("__failover"), offline=offline)
+        marks = {name: is_set(f"__slipway_{name}") for name in _MARKS}
+        lease = value("__slipway_lease") or {}
+        return cls(
+            **options,
+            **marks,
+            plan=is_set("plan"),
+            failover=is_set("__failover"),
+            offline=is_on(value("slipway_offline")),
+            migrate_again=_names(value("migrate_again")),
+            has_lease=bool(lease.get("held")),
+            observes_last=is_on(value("__slipway_observes_last")),
+            in_site=is_set("__slipway_first"),
+        )
 
     @property
     def promotion_needs(self) -> Sequence[str] | None:
@@ -68,6 +87,13 @@ class Switches:
         if not self.provision:
             return _OF_A_PROMOTION
         return None if self.allowed else ()
+
+
+def _names(value: object) -> tuple[str, ...]:
+    """Read a list, or names between commas."""
+    items = value if isinstance(value, list | tuple) else [value or ""]
+    names = (name.strip() for item in items for name in str(item).split(","))
+    return tuple(filter(None, names))
 
 
 def is_on(value: object) -> bool:

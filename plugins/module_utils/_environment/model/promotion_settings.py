@@ -123,7 +123,8 @@ class PromotionSettings:
         """Return the option ``scope`` of the modules ``serving_*``."""
         environment, settings, run = self.environment, self.environment.settings, self.run
         kept = "checkout" if run.switches.checkout else "keep"
-        tags = run.stage == "deploy" and not environment.kept["all"]
+        releases = run.stage == "deploy" or run.switches.released_first
+        tags = releases and not environment.kept["all"]
         return {
             "namespace": settings.slipway_namespace,
             "project_dir": settings.slipway_project_dir,
@@ -135,6 +136,7 @@ class PromotionSettings:
             "purpose": run.stage if run.stage in ("promote", "render") else kept,
             "promotion": promotion,
             "tag": self._first("tag", otherwise="") if tags else "",
+            "only": self._first("deploy_service", otherwise=""),
         }
 
     def ledger_options(self) -> dict[str, Any]:

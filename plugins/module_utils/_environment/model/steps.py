@@ -4,8 +4,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import order
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
@@ -40,13 +44,32 @@ def view(environment: Environment, run: Run, saves_files: bool) -> dict[str, lis
         },
     }
     files = {role: [f"{name}.yml" for name, needed in each.items() if needed and role in tagged] for role, each in conditions.items()}
+    starts, gateway, postgres = order.started_together(environment, run), files["ingress"], files["postgres"]
     return {
         **files,
+        "starts": starts,
+        "gateway_and_postgres": ["start_together.yml", *postgres, *gateway] if starts else [*gateway, *postgres],
         "cluster": files["kind"] + files["eks"],
         "servers": [name for kind in SERVERS for name in files[kind]],
         # Without the option, the role removes the objects of an earlier run.
         "velero": ["velero.yml"] if velero.view(environment)["wanted"] or results.of("backup").get("velero") else [],
         "keeping": [name for role in keeping for name in files[role]],
+    }
+
+
+def single(environment: Environment, run: Run, features: Mapping[str, Any]) -> dict[str, bool]:
+    """Tell whether the run has each single step that belongs to no role."""
+    results, kept = environment.results, environment.kept
+    rebuilds, is_embedded = run.stage == "rebuild", environment.settings.cluster_provider == "kind"
+    has_mesh = bool(results.of("ingress").get("mesh"))
+    has_backup_image = bool(results.of("backup").get("image"))
+    return {
+        "image": not kept["all"] or bool(environment.tagged),
+        "bypassed": run.switches.checkout and run.switches.deploys,
+        "observability_cluster": not is_embedded and environment.observed,
+        "observability_stack": bool(features["stack"]["checked_first"]) and not rebuilds,
+        "mesh_first": bool(features["mesh"]["first"]) and (rebuilds or not has_mesh),
+        "backup_image": bool(features["saves_files"]) and "release" in results and not has_backup_image,
     }
 
 

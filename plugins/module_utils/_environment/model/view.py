@@ -12,7 +12,17 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import table
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, closing, guests, machine, opening, sleep, state_backend, steps
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import (
+    checks,
+    closing,
+    guests,
+    machine,
+    opening,
+    order,
+    sleep,
+    state_backend,
+    steps,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
@@ -50,9 +60,12 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         **_resources(environment),
         **_services(environment),
         **_observability(environment),
+        "telemetry": _telemetry(environment, run),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
         "standby_region": settings.standby_region,
         "steps": steps.view(environment, run, backups.saves_files(environment)),
+        "has_step": steps.single(environment, run, features),
+        "order": order.view(environment, run),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -103,6 +116,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "needs_lease": run.needs_lease(settings),
         "must_save": run.must_save(environment),
         "asleep": sleep.meeting(run),
+        "migrate_again": list(run.switches.migrate_again),
         "purpose": state_backend.purpose(run),
         "observes_last": run.observes_last(environment),
         "keeping": run.keeping(environment.results, mesh.leaving(environment)),
@@ -119,6 +133,8 @@ def _services(environment: Environment) -> dict[str, Any]:
     return {
         "services": environment.services,
         "kept": environment.kept,
+        "builds": environment.builds,
+        "checkout": environment.checkout,
         "tagged": environment.tagged,
         "hosts": environment.hosts,
         "domain": environment.settings.slipway_domain or environment.score.get("domain", ""),
@@ -133,6 +149,7 @@ def _images(environment: Environment) -> dict[str, Any]:
     return {
         "registry": environment.registry,
         "registry_access": environment.registry_access,
+        "node_registries": environment.node_registries,
         "repositories": environment.repositories,
         "possible_repositories": environment.possible_repositories,
         "scanned": environment.scanned,
@@ -187,6 +204,13 @@ def _observability(environment: Environment) -> dict[str, Any]:
         "otlp_url": environment.otlp_url,
         "otlp": environment.otlp,
     }
+
+
+def _telemetry(environment: Environment, run: Run) -> Mapping[str, Any]:
+    """Return the receiver of spans for a release. In a first run, its role may come later."""
+    expected = environment.otlp if run.switches.observes_last else {}
+    receiver: Mapping[str, Any] = environment.results.of("observability").get("otlp", expected)
+    return receiver
 
 
 def _account(settings: Settings) -> dict[str, str]:

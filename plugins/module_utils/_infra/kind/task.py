@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 from typing import Any
+from urllib.parse import quote
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
+from ansible_collections.slipway.platform.plugins.module_utils._base import lock
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import cluster, model, node_image, options, renewal, renewal_work
 
 
@@ -15,7 +17,19 @@ def kind_certificates(params: dict[str, Any], check_mode: bool, progress: Progre
 
 
 def kind_cluster(params: dict[str, Any], check_mode: bool, progress: Progress) -> model.Result:
-    return cluster.converge(options.cluster_request(params), progress, check_mode)
+    request = options.cluster_request(params)
+    if check_mode:
+        return cluster.converge(request, progress, check_mode)
+    name = request.cluster.name
+    locks = request.cache / "locks"
+    locks.mkdir(parents=True, exist_ok=True)
+
+    def tell(_holder: str) -> None:
+        progress(Passing(f"cluster {name}: waiting for its start in the background"))
+
+    # A start in the background may outlive its run, so the run's own lock is not enough.
+    with lock.held(locks / f"cluster-{quote(name, safe='')}", tell):
+        return cluster.converge(request, progress)
 
 
 def kind_node_image(params: dict[str, Any], check_mode: bool, progress: Progress) -> node_image.Result:

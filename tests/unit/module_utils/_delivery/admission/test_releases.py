@@ -582,3 +582,34 @@ def test_the_playbooks_release_the_verified_description_and_return_by_the_record
     shutil.rmtree(world.folder / "code")
     assert "removes stock" in promote(version="v1.0.0", rollback=True)
     assert prod.runs() == {"shop": (1, 1)}
+
+
+# -- one service alone
+
+
+def test_one_service_is_deployed_while_the_others_stay_or_stay_out(world, stage):
+    def deploy(number, only=""):
+        scope = stage.scope | {"only": only, "tag": f"build-{number}"}
+        chosen, services = stage.choose(scope)
+        digests = {name: digest for digest, name in built[number].items()}
+        images = {name: {"reference": f"{world.host}/{name}@{digest}", "tag": "new"} for name, digest in digests.items()}
+        stage.release(scope, services, images | chosen["images"], {})
+
+    def edit(number, *names):
+        built[number] = {}
+        for name in names:
+            known = set(world.numbers)
+            world.edit(number, name)
+            [digest] = world.numbers.keys() - known
+            built[number][digest] = name
+
+    built = {}
+    edit(1, "shop", "till")
+    deploy(1)
+    edit(2, "shop", "till", "stock")
+    deploy(2, "shop")
+    assert stage.runs() == {"shop": (2, 2), "till": (1, 1)}
+    aliases = {entry.service: entry.alias for entry in description_store.entries(Store.of(stage.store))}
+    assert aliases == {"shop": "build-2", "till": "build-1"}
+    with pytest.raises(Refused, match="there is no service shpo that is built from source; there are: shop, till, stock"):
+        deploy(2, "shpo")
