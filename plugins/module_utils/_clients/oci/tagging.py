@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from weakref import WeakKeyDictionary
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import refusals
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import refusals, turns
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.client import LAG
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
@@ -84,7 +84,7 @@ def amend(registry: Registry, repository: str, tag: str, added: Callable[[Manife
     """
     with _lock:
         shared = _shared.setdefault(registry, {}).setdefault((repository, tag), _Shared())
-    with shared.lock:
+    with shared.lock, turns.taken(f"{registry.host}/{repository}:{tag}"):
         shown = None if absent and shared.written is None else registry.find(repository, tag)
         unseen = 0
         for attempt in range(_TRIES + 1):

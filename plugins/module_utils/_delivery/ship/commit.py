@@ -34,6 +34,12 @@ class Commit:
         """The tag of its images in the first environment, as pipelines name it."""
         return f"commit-{self.hash[:12]}"
 
+    @property
+    def parts(self) -> list[str]:
+        """The real commits, if ``hash`` stands for several."""
+        hashes = list(dict.fromkeys(self.heads.values()))
+        return hashes if len(hashes) > 1 else []
+
     def is_named_by(self, recorded: str | None) -> bool:
         """A record may shorten the hash."""
         return bool(recorded) and self.hash.startswith(recorded or "")
@@ -45,7 +51,7 @@ class Commit:
         if len(self.heads) != 1:
             return None
         [top] = self.heads
-        if git.answers(top, "merge-base", "--is-ancestor", "--end-of-options", other, self.hash):
+        if source.descends_from(top, other, self.hash):
             return True
         return None if git.is_shallow(top) else False
 

@@ -13,7 +13,8 @@ class Step:
     """``takes``: the variables that each run gives. ``then``: the evidence for the next environment.
 
     ``quick``: further variables if a person waits for the step. ``queues``: a pipeline waits in line for the Lease.
-    ``takes_service``: it can be limited to one service.
+    ``service``: the variable that limits it to one service. ``aside``: it only reads the cluster, so it can run beside
+    the next step there.
     """
 
     playbook: str
@@ -23,18 +24,26 @@ class Step:
     then: tuple[str, ...] = ()
     quick: Mapping[str, str] = field(default_factory=dict)
     queues: bool = False
-    takes_service: bool = False
+    service: str = ""
+    aside: bool = False
 
 
 STEPS: Mapping[str, Step] = {
     # The scan comes first, since promotions wait for the verification and then need both.
-    "build": Step("site", "build and release {tag}", ("tag", "requester"), then=("scan", "verify"), queues=True),
+    "build": Step(
+        "site",
+        "build and release {tag}",
+        ("tag", "requester"),
+        then=("scan", "verify"),
+        queues=True,
+        service="deploy_service",
+    ),
     # A pipeline takes these two first, in jobs of their own, so that no build step runs beside a token.
     "order": Step("build", "order the missing images", ("image_order_dir",), queues=True),
     "make": Step("build_order", "build the ordered images", ("path",)),
     "rollout": Step("rollout", "go on with the rollout", queues=True),
-    "scan": Step("scan", "scan the images", fixed={"services_only": "true"}),
-    "verify": Step("verify", "verify the services", quick={"rollout": "false"}, queues=True, takes_service=True),
+    "scan": Step("scan", "scan the images", fixed={"services_only": "true"}, aside=True),
+    "verify": Step("verify", "verify the services", quick={"rollout": "false"}, queues=True, service="service"),
     # A promotion verifies by itself. The next environment trusts no scan from before this one.
     "promote": Step(
         "promote",
@@ -42,7 +51,7 @@ STEPS: Mapping[str, Step] = {
         ("version", "candidate", "requester", "commit"),
         {"provision": "true"},
         then=("scan",),
-        takes_service=True,
+        service="service",
     ),
     "drill": Step("drill", "prove the backups"),
 }

@@ -4,8 +4,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import zip_longest
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import release, tags
@@ -62,6 +63,18 @@ def remaining(route: Route) -> Remaining:
     for hop in open_hops:
         tasks += _promotion_tasks(route, hop)
     return Remaining(tasks, reached, is_built)
+
+
+def in_turns(tasks: Sequence[Task]) -> Iterator[tuple[Task, Task | None]]:
+    """Yield each task with the one that can run beside it, if any."""
+    aside = None
+    for task, following in zip_longest(tasks, tasks[1:]):
+        has_partner = following is not None and following.environment == task.environment and following.step != NAME
+        if task.step != NAME and STEPS[task.step].aside and has_partner and aside is None:
+            aside = task
+        else:
+            yield task, aside
+            aside = None
 
 
 def build_tasks(route: Route) -> list[Task]:

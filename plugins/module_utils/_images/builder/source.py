@@ -198,9 +198,9 @@ def head(path: Path) -> str:
     return _git(path, "rev-parse", "HEAD").strip() if _answers(path, "rev-parse", "--verify", "HEAD") else ""
 
 
-def descends_from(path: Path, commit: str) -> bool:
-    """Tell whether a commit is checked out, or is known to be in the history of the one that is."""
-    return _answers(path, "merge-base", "--is-ancestor", commit, "HEAD")
+def descends_from(path: Path, commit: str, descendant: str = "HEAD") -> bool:
+    """Tell whether a commit is the descendant, or is known to be in its history."""
+    return _answers(path, "merge-base", "--is-ancestor", "--end-of-options", commit, descendant)
 
 
 def tags(path: Path) -> dict[str, str]:

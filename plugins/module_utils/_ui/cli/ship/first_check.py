@@ -7,7 +7,6 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import obstacles
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout
@@ -59,15 +58,9 @@ class FirstCheck:
             stopping.append(missing_key)
         return Checked(checkout, stopping, notes, own_tasks, missing_key)
 
-    @property
-    def _again(self) -> str:
-        return ship_command(self.route.last.name, self.route.version, self.options.service, self.options.requester)
-
     def _read_needs(self) -> dict[str, Needs]:
-        """The first environment releases the whole checkout, also for a single service."""
         names = [task.environment for task in self.remaining.tasks]
-        services = {name: "" if name == self.route.first.name else self.options.service for name in names}
-        return needs.read(self.runner, services)
+        return needs.read(self.runner, dict.fromkeys(names, self.options.service))
 
     def _with_inputs(self, checkout: Checkout, known: Mapping[str, Needs]) -> Checkout:
         project = checkout.project
@@ -85,8 +78,9 @@ class FirstCheck:
         every += obstacles.of_checkout(checkout.changes())
         every += obstacles.of_tests(route, hops, self.untested)
         if not self.options.replace:
-            every += obstacles.of_lost_commits(route, hops, self._again)
-            every += obstacles.of_approved_plans(route, hops, self._again)
+            again = self.options.command(route)
+            every += obstacles.of_lost_commits(route, hops, again)
+            every += obstacles.of_approved_plans(route, hops, again)
         by_cause = {obstacle.cause: obstacle for obstacle in every}  # environments share the lock file
         return list(by_cause.values())
 
@@ -94,5 +88,5 @@ class FirstCheck:
         name = task.environment
         if own.missing_key:
             cause = f"This machine lacks the key of {name}, {own.missing_key}."
-            return Obstacle(name, cause, [f"Somebody who has it goes on with: {self._again}"])
+            return Obstacle(name, cause, [f"Somebody who has it goes on with: {self.options.command(self.route)}"])
         return Obstacle(name, f"{name} has no key to sign with.", ["Set promotion_signer in its inventory."])

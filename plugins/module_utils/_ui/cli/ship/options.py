@@ -7,6 +7,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Route
+
 
 @dataclass(frozen=True)
 class Options:
@@ -29,3 +32,7 @@ class Options:
             replace="replace" in given,
             check="check" in given,
         )
+
+    def command(self, route: Route) -> str:
+        """Return the command that goes on with this shipment."""
+        return ship_command(route.last.name, route.version, self.service, self.requester)

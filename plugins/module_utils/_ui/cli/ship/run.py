@@ -11,11 +11,11 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NoReturn
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
-from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import ship_command
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs, next_steps, plan
@@ -36,6 +36,7 @@ PERSON, TIME = 2, os.EX_TEMPFAIL
 """The exit statuses if a person must act, and if only time must pass."""
 PATIENCE = timedelta(minutes=10)
 _PAUSE = timedelta(seconds=20)
+_LONGEST_LEAD = timedelta(seconds=30)
 _LONGEST_SILENCE = timedelta(minutes=30)
 
 
@@ -67,6 +68,7 @@ class Shipment:
     display: Display
     _done_since_wait: set[tuple[str, str]] = field(default_factory=set)
     _last_start: datetime | None = None
+    _gates_open: datetime | None = None
     _waited: timedelta = timedelta()
     _closing: Sequence[str] = ()
     _shown_plans: set[str] = field(default_factory=set)
@@ -92,8 +94,7 @@ class Shipment:
         if self.options.check:
             self._list(remaining.tasks)
             return
-        for task in checked.own_tasks:
-            self._carry_out(task)
+        self._carry_out_all(checked.own_tasks)
         if checked.missing_key:
             self._end(PERSON, checked.missing_key.cause, *checked.missing_key.advice)
         final = self.route.hops[-1]
@@ -147,6 +148,34 @@ class Shipment:
 
     # -- steps
 
+    def _carry_out_all(self, own_tasks: Sequence[Task]) -> None:
+        for task, aside in tasks.in_turns(own_tasks):
+            if aside is None:
+                self._carry_out(task)
+            elif self.runner.verbose:  # their lines would mix
+                self._carry_out(aside)
+                self._carry_out(task)
+            else:
+                self._carry_out_both(task, aside)
+
+    def _carry_out_both(self, task: Task, aside: Task) -> None:
+        self._compare_checkout(aside)
+        began, ends = self._now(), list[datetime]()
+        with self.runner.aside(aside.environment, STEPS[aside.step].playbook, self._variables(aside)) as running:
+            running.add_done_callback(lambda _: ends.append(self._now()))
+            self._carry_out(task)
+        ran = running.result()
+        if ran.status != 0:  # alone, it shows its cause
+            self._carry_out(aside)
+            return
+        self.display.ended(aside.title, "done", (ends[0] - began).total_seconds())
+        self.display.warn(ran.handover.warnings)
+        self._done_since_wait.add((aside.environment, aside.step))
+
+    def _compare_checkout(self, task: Task) -> None:
+        if changes := list(obstacles.of_checkout(self.checkout.changes())):
+            self._stop_at_obstacles(f"Stopped before {task.title}:", changes)
+
     def _carry_out(self, task: Task) -> None:
         if task.step == NAME:
             self._name_candidate(task)
@@ -168,8 +197,7 @@ class Shipment:
         self.display.ended(task.title, "done", (self._now() - began).total_seconds())
 
     def _play(self, task: Task) -> tuple[Ran, _Waiting | None]:
-        if changes := list(obstacles.of_checkout(self.checkout.changes())):
-            self._stop_at_obstacles(f"Stopped before {task.title}:", changes)
+        self._compare_checkout(task)
         playbook = STEPS[task.step].playbook
         self._last_start = began = self._now()
 
@@ -179,6 +207,9 @@ class Shipment:
         if self.runner.verbose:
             self.display.say("", f"==> {task.title}")
         variables = self._variables(task) | ({"verbose": self.options.verbose} if self.options.verbose else {})
+        if task.hop and self._gates_open:
+            variables["not_before"] = stamp(self._gates_open)
+        self._gates_open = None
         ran = self.runner.step(task.environment, playbook, variables, progress)
         waiting = _waiting(task, ran)
         self.display.ended(task.title, _result(ran, waiting), (self._now() - began).total_seconds())
@@ -194,7 +225,7 @@ class Shipment:
         step = STEPS[task.step]
         variables = {**task.variables, **step.fixed, **step.quick}
         variables |= {"requester": self.options.requester} if "requester" in step.takes else {}
-        variables |= {"service": self.options.service} if step.takes_service else {}
+        variables |= {step.service: self.options.service} if step.service else {}
         return {name: value for name, value in variables.items() if value}
 
     # -- gates
@@ -211,7 +242,10 @@ class Shipment:
         approvals = [gate for gate in for_people if gate.name == "approvals"]
         if not for_people:
             until = max(gate.opens_at for gate in waiting.gates if gate.opens_at)
-            self._pause(until, f"the gate {names_of(waiting.gates)} of {waiting.hop.target.name}")
+            # The next try prepares its plan meanwhile, and asks the gates when they open.
+            lead = min(self._now() - (self._last_start or self._now()), _LONGEST_LEAD)
+            self._pause(until, f"the gate {names_of(waiting.gates)} of {waiting.hop.target.name}", lead)
+            self._gates_open = until
         elif self.options.wait and for_people == approvals:
             self._await_approval(waiting, approvals)
         else:
@@ -220,8 +254,7 @@ class Shipment:
     def _gather_evidence(self, waiting: _Waiting) -> bool:
         """Run the steps that give missing evidence, each once. Return whether there were any."""
         if self._needs_build(waiting):
-            for build_task in tasks.build_tasks(self.route):
-                self._carry_out(build_task)
+            self._carry_out_all(tasks.build_tasks(self.route))
             return True
         has_gathered = False
         for gate in waiting.gates:
@@ -246,13 +279,13 @@ class Shipment:
 
     # -- waits
 
-    def _pause(self, until: datetime, what: str) -> None:
+    def _pause(self, until: datetime, what: str, lead: timedelta = timedelta()) -> None:
         """The try that has ended in this pause counts as waiting, too: it may have watched a rollout."""
         self._waited += max(until, self._now()) - (self._last_start or self._now())
         if not self.options.wait and self._waited > PATIENCE:
             head = f"Waiting for {what} until {moment(until)}; nothing more is done now."
             self._end(TIME, head, f"Then: {self._again}", f"Or stay: {self._again} --wait")
-        self._wait_until(until, f"Waiting for {what}")
+        self._wait_until(until - lead, f"Waiting for {what}")
 
     def _await_approval(self, waiting: _Waiting, approvals: Sequence[ClosedGate]) -> None:
         """Ask the registry for a new approval, which is much quicker than another promotion."""
@@ -315,7 +348,7 @@ class Shipment:
 
     @property
     def _again(self) -> str:
-        return ship_command(self.route.last.name, self.route.version, self.options.service, self.options.requester)
+        return self.options.command(self.route)
 
     def _now(self) -> datetime:
         return self.display.clock.now()

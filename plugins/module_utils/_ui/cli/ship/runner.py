@@ -7,7 +7,9 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import BinaryIO
@@ -31,12 +33,16 @@ class Ran:
 
 @dataclass(frozen=True)
 class Runner:
-    """``report``: gets all output. ``verbose``: the screen gets it instead, and Ansible's details if ``-v`` was given."""
+    """``report``: gets all output. ``verbose``: the screen gets it instead, and Ansible's details if ``-v`` was given.
+
+    ``commits``: those of the repositories, if there are several.
+    """
 
     sessions: Mapping[str, EnvironmentSession]
     shipment: Shipment
     report: Path
     verbose: bool = False
+    commits: Sequence[str] = ()
 
     def step(
         self,
@@ -49,7 +55,7 @@ class Runner:
         if self.verbose:
             return self._run(environment, playbook, variables, None)
         with self._opened_report() as report:
-            report.write(f"\n==> {environment}: {playbook}.yml\n".encode())
+            report.write(_heading(environment, playbook))
             start = report.tell()
 
             def tick() -> None:
@@ -61,6 +67,18 @@ class Runner:
                 ran.handover.failure = _last_lines(report, start)
             return ran
 
+    @contextmanager
+    def aside(self, environment: str, playbook: str, variables: Mapping[str, str]) -> Iterator[Future[Ran]]:
+        """Run a step during the block. Its output follows that of the block in the report."""
+        with tempfile.TemporaryFile() as output:
+            try:
+                with ThreadPoolExecutor() as pool:
+                    yield pool.submit(self._run, environment, playbook, variables, programs.Quiet(output))
+            finally:
+                output.seek(0)
+                with self._opened_report() as report:
+                    report.write(_heading(environment, playbook) + output.read())
+
     def ask(self, environment: str, playbook: str, variables: Mapping[str, str]) -> Ran:
         """Run a playbook that only reads. Its output is of no use to anybody."""
         with tempfile.TemporaryFile() as output:
@@ -70,7 +88,8 @@ class Runner:
         session = self.sessions[environment]
         with tempfile.TemporaryDirectory() as folder:
             path = Path(folder, "handover.json")
-            environ = {SHIPS: json.dumps(asdict(self.shipment)), HANDOVER: str(path)}
+            told = {**asdict(self.shipment), "commits": list(self.commits)}
+            environ = {SHIPS: json.dumps(told), HANDOVER: str(path)}
             environ |= {"SLIPWAY_OUTPUT": "progress"} if quiet else {}
             argv = session.playbook(playbook, variables)
             status = programs.playbook(argv, session.project, last=True, variables=environ, quiet=quiet)
@@ -81,6 +100,10 @@ class Runner:
             keep.make_room(self.report)
         descriptor = os.open(self.report, os.O_RDWR | os.O_CREAT | os.O_APPEND, 0o600)
         return os.fdopen(descriptor, "a+b", buffering=0)
+
+
+def _heading(environment: str, playbook: str) -> bytes:
+    return f"\n==> {environment}: {playbook}.yml\n".encode()
 
 
 def _last_lines(report: BinaryIO, start: int) -> list[str]:

@@ -38,15 +38,16 @@ def _shipment(place: EnvironmentSession, version: str, options: Options, stack: 
     checked_out = commit.checked_out(place.project, services)
     names = [service.name for service in shipped]
     route = Route(version, checked_out, names, hops, ends=not environments.is_followed(place))
+    read_services = [service for service in services if service in shipped or not service.built]
     clock = Clock()
     words = plan.Shipment(route.last.name, version, options.service)
     report = keep.path_of_shipment(place.project / place.note.home["state_dir"], clock.now())
     is_verbose = bool(options.verbose) or os.environ.get("SLIPWAY_OUTPUT", "short") != "short"
     return Shipment(
         route,
-        commit.Checkout(place.project, checked_out, services),
+        commit.Checkout(place.project, checked_out, read_services),
         untested=[service.name for service in shipped if not service.names_tests],
-        runner=Runner(sessions, words, report, is_verbose),
+        runner=Runner(sessions, words, report, is_verbose, checked_out.parts),
         options=options,
         display=Display(clock),
     )

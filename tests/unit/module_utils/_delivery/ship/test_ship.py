@@ -3,6 +3,8 @@
 """The decisions of ship, against environments in memory. test_playbooks.py has the real playbooks."""
 
 import random
+from concurrent.futures import Future
+from contextlib import contextmanager
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
@@ -11,6 +13,7 @@ import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock, stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State, document
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout, Commit
@@ -117,8 +120,18 @@ class World:
         self.handed = Handover(warnings=self.warnings)
         return Ran(self._play(self.places[environment], playbook, variables), self.handed)
 
+    @contextmanager
+    def aside(self, environment, playbook, variables):
+        running, began = Future(), self.seconds
+        ran = self.step(environment, playbook, variables, None)
+        self.seconds = began
+        yield running
+        running.set_result(ran)
+
     def _play(self, place, playbook, given):
         self.seconds += 5
+        if "not_before" in given:
+            self.seconds += max((parse(given["not_before"]) - self.now()).total_seconds(), 0)
         if playbook == "site":  # the tag comes before the release
             place.tagged[given["tag"]] = given["tag"]
         if self.stop and self.stop():
@@ -184,6 +197,14 @@ def test_it_stops_for_the_approval_and_then_waits_out_the_soak(world, capsys):
     world.approve_at = 0
     assert (world.ship(), world.ended[6:]) == (0, [("prod", "promote", "v1.0.0")])
     assert "Waiting for the gate soak of prod: 1 min" in capsys.readouterr().out
+
+
+def test_the_scan_takes_no_time_of_its_own_and_the_last_promotion_none_after_the_soak(world):
+    world.approve_at = 0
+    assert world.ship() == 0
+    verified = {name: world.places[name].evidence["verify", "commit-aaaaaaaaaaaa"] for name in world.places}
+    assert verified["dev"] == datetime(2027, 1, 1, second=10, tzinfo=UTC), "after the build and the verification"
+    assert verified["prod"] == verified["stage"] + world.soak
 
 
 @pytest.mark.parametrize("seed", range(30))
