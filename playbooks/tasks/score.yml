@@ -11,5 +11,6 @@
     released: "{{ (release_result | default({})).services | default({}) }}"
     gateway: "{{ __slipway_gateway.found | default(omit) }}"
     reserved: "{{ slipway.reserved }}"
+    origins: "{{ slipway.origins }}"
     warn: "{{ slipway.run.advises }}"
   register: __slipway_score

@@ -42,6 +42,11 @@ options:
     type: bool
     default: true
     version_added: 0.1.0
+  origins:
+    description: For each copy of a C(score.yaml), the source that it was made from. Warnings name that, since people edit it.
+    type: dict
+    default: {}
+    version_added: 0.1.0
   reserved:
     description: Names that no service may take, each with a description of its owner.
     type: dict

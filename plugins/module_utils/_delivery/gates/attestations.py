@@ -30,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Remedy,
     Verdict,
     allow,
+    allow_within,
     deny,
     names,
     past,
@@ -111,8 +112,8 @@ def gate(part: Attestations, candidate: Candidate, facts: Facts, now: datetime) 
     flaws = list(dict.fromkeys(flaw for one in judged for flaw in one.flaws))
     has = ", ".join(_had(required, one) for required, one in zip(asked, judged, strict=True))
     code = "sample" if any(one.sample for one in judged) else "ok"
-    reason = sum((one.coverage for one in judged), Coverage()).told(f"has {has}")
-    verdict = deny(GATE, flaws[0][0], "; ".join(text for _, text in flaws)) if flaws else allow(GATE, reason, code)
+    coverage = sum((one.coverage for one in judged), Coverage())
+    verdict = deny(GATE, flaws[0][0], "; ".join(text for _, text in flaws)) if flaws else allow_within(coverage, GATE, f"has {has}", code)
     absent = [required for required, one in zip(asked, judged, strict=True) if one.is_absent]
     verdict = _with_remedy(verdict, absent, candidate, facts)
     return replace(verdict, fixes=tuple(fix for one in judged for fix in one.fixes))

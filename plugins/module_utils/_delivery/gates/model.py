@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Any, Literal, Protocol
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 
 Outcome = Literal["allow", "deny", "defer"]
@@ -169,6 +170,7 @@ class Verdict:
     ``fixes``: the findings that a team must mend, each with ``id``, ``package`` and the time at which a fix was first ``seen``.
     ``lacks``: the types of the missing attestations. ``advice``: the part of ``reason`` that names the remedy.
     ``silent``: the gate had nothing to judge, so a short plan leaves it out.
+    ``unexamined``: what the evidence of an open gate does not cover.
     """
 
     gate: str
@@ -181,10 +183,16 @@ class Verdict:
     lacks: tuple[str, ...] = ()
     advice: str = ""
     silent: bool = False
+    unexamined: tuple[str, ...] = ()
 
 
 def allow(gate: str, reason: str, code: str = "ok") -> Verdict:
     return Verdict(gate, "allow", code, reason)
+
+
+def allow_within(coverage: Coverage, gate: str, reason: str, code: str = "ok") -> Verdict:
+    """Open a gate, and name what its evidence does not cover."""
+    return Verdict(gate, "allow", code, coverage.told(reason), unexamined=tuple(coverage.unexamined))
 
 
 def nothing_to_judge(gate: str, reason: str) -> Verdict:

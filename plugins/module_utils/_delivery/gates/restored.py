@@ -22,6 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Remedy,
     Verdict,
     allow,
+    allow_within,
     deny,
     names,
     past,
@@ -90,7 +91,7 @@ def _judge(part: Restored, last: Fact, later: str, now: datetime) -> Verdict:
     if missed := "; ".join(_missed(part, last)):
         return deny(GATE, "objective_missed", f"the drill {when} {missed}{later}")
     said = "; ".join(filter(None, (f"restored {when} by {last.by}", figures(last))))
-    return allow(GATE, coverage(last).told(said))
+    return allow_within(coverage(last), GATE, said)
 
 
 def _missed(part: Restored, drill: Fact) -> Iterator[str]:

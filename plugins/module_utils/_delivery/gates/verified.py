@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.m
     Facts,
     Remedy,
     Verdict,
-    allow,
+    allow_within,
     deny,
     names,
     past,
@@ -84,7 +84,7 @@ def judge(part: Verified, found: Standing, digest: str, now: datetime, name: str
         )
     if part.max_age is not None and now - found.last.time > part.max_age:
         return deny(name, "too_old", f"last verified {when}, {span(now - found.last.time)} ago; the limit is {exact(part.max_age)}")
-    return allow(name, coverage(found.last).told(f"verified {when}"))
+    return allow_within(coverage(found.last), name, f"verified {when}")
 
 
 def coverage(fact: Fact) -> Coverage:

@@ -128,6 +128,7 @@ def _approvals(saved: Saved, run: Run) -> Iterator[str]:
     counted = {(one["service"], one["by"]) for one in saved.approvals if now < min(timestamps.parse(one["expires"]), timestamps.parse(one["time"]) + valid)}
     people = sorted(person for person in run.approvals.people if not same_person(person, plan.requester))
     missing = [person for person in people if not all((one.service, person) in counted for one in plan.changes)]
-    which = {"version": plan.changes[0].version, "service": plan.changes[0].service if run.ambiguous else ""}
+    names_service = run.ambiguous and len(plan.changes) == 1
+    which = {"version": plan.changes[0].version, "service": plan.changes[0].service if names_service else ""}
     for person in missing[: max(run.approvals.quorum - len(people) + len(missing), 0)]:
         yield run.started.command("approve", **({"plan": run.file} if run.file and not run.kept else which), signer=person)

@@ -444,6 +444,7 @@ def _verdict(service: str, verdict: Verdict) -> dict[str, Any]:
         "lacks": list(verdict.lacks),
         "advice": verdict.advice,
         "silent": verdict.silent,
+        "unexamined": list(verdict.unexamined),
     }
     return told | {name: value for name, value in optional.items() if value}
 

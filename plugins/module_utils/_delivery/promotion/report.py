@@ -143,15 +143,20 @@ def _indented(rows: Sequence[Sequence[str]]) -> list[str]:
     return [f"  {line}" for line in table.lines((), rows)]
 
 
-def _services(saved: Saved, versions: Mapping[str, str], known: Commits) -> list[str]:
+def heading(saved: Saved) -> str:
     planned = saved.plan
     # An image names the last commit that changed it. The settings may come from a later one.
     hashes = [commit[:12] for commit in saved.commits or [saved.commit or ""]]
     shipped = f" for commit {' and '.join(hashes)}" if saved.commit else ""
     origin = f" from {planned.upstream}" if planned.upstream else ""
     kind = "Rollback in" if all(change.rollback for change in planned.changes) else f"Promotion{origin} to"
+    return f"{kind} {planned.environment}, requested by {planned.requester}{shipped}:"
+
+
+def _services(saved: Saved, versions: Mapping[str, str], known: Commits) -> list[str]:
+    planned = saved.plan
     rows = [_service(change, versions.get(change.service, ""), planned.state.running.get(change.service, ""), known) for change in planned.changes]
-    return [f"{kind} {planned.environment}, requested by {planned.requester}{shipped}:", *_indented(rows)]
+    return [heading(saved), *_indented(rows)]
 
 
 def _service(change: Change, version: str, running: str, known: Commits) -> tuple[str, ...]:

@@ -27,26 +27,32 @@ WIDTH = 120
 _OF_CONTENT = re.compile(r"-[0-9a-f]{8,}\Z")
 _DERIVED = (labels.VERSION, "slipway.platform/config-hash")
 """The label and the annotation that follow from the version and the variables, which have lines of their own."""
+_UNCHANGED = {"variables": "no change", "migration": "none", "hosts": "no change", "deletes": "nothing"}
 _UNSEEN = "those of "
 _WEIGHTY = (*sorted(DATA_KINDS), "Deployment", "CronJob", "HTTPRoute", "Route")
 
 
 def rows(plan: Plan, pairs: Sequence[Pair]) -> list[tuple[str, str]]:
-    """Return a label and a text for each line."""
+    """Return a label and a text for each line. Some lines also say that nothing changes."""
+    texts = [(label, text or _UNCHANGED.get(label, "")) for label, text in changes(plan, pairs)]
+    return [(label, text) for label, text in texts if text]
+
+
+def changes(plan: Plan, pairs: Sequence[Pair]) -> list[tuple[str, str]]:
+    """Return each label with its text, which is empty if nothing of that kind changes."""
     sides = [side for pair in pairs for side in (pair.old, pair.new)]
     maps = {side["metadata"]["name"]: side.get("data") or {} for side in sides if side.get("kind") == "ConfigMap"}
     migrations = [pair for pair in pairs if _either(pair).get("kind") == "Job"]
     ended = parts.deployments(pair.old for pair in pairs if pair.old and not pair.after)
-    found = [
+    return [
         ("data", some(list(_heirs(ended, pairs)), "; ")),
-        ("variables", some(list(_variables(plan, pairs, maps)), "; ", 2 * WIDTH) or "no change"),
+        ("variables", some(list(_variables(plan, pairs, maps)), "; ", 2 * WIDTH)),
         ("secrets", some(_secrets(pairs), "; ")),
-        ("migration", some(list(_migrations(migrations, ended)), "; ") or "none"),
-        ("hosts", _hosts(pairs) or "no change"),
+        ("migration", some(list(_migrations(migrations, ended)), "; ")),
+        ("hosts", _hosts(pairs)),
         ("not asked", some(list(_switched_off(pairs)), "; ")),
         *_objects(plan, pairs, {*_variable_maps(sides), *map(_label, migrations)}, maps),
     ]
-    return [(label, text) for label, text in found if text]
 
 
 def _switched_off(pairs: Sequence[Pair]) -> Iterator[str]:
@@ -66,7 +72,7 @@ def _objects(plan: Plan, pairs: Sequence[Pair], told: Collection[str], maps: Ite
             added.append(_label(pair))
         if pair.before and pair.after and (fields := _fields(plan, pair, renamed)):
             changed.append(f"{_label(pair)} ({', '.join(fields)})")
-    deletes = some(gone, width=2 * WIDTH) or "nothing"
+    deletes = some(gone, width=2 * WIDTH)
     return [("deletes", deletes), ("adds", some(added)), ("changes", some(changed, width=2 * WIDTH))]
 
 

@@ -131,8 +131,10 @@ def check_spelling(plans: Sequence[Plan], version: str, scheme: Scheme | None) -
 
 
 def choose(plans: Sequence[Plan], version: str, service: str) -> int:
-    """Return the index of the only plan of a version."""
+    """Return the index of a version's plan. Among several, a service means its own, and none the joint one."""
     found = [index for index, planned in enumerate(plans) if is_of(planned, version, service)]
+    fitting = [index for index in found if (len(plans[index].changes) == 1) == bool(service)]
+    found = fitting or found
     if not found:
         raise NotFound(f"no promotion of {version} waits; there are: {'; '.join(map(name_of, plans)) or 'none'}. Promote it first, or name a plan's file")
     if len(found) > 1:

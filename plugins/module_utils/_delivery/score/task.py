@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import processes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import score_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.manifests import Rendered, Request, render_request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import Info, gather
 
@@ -24,7 +25,11 @@ def score_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> 
     info = gather(params["services"], *place, *inventory, reserved=params["reserved"])
     for line in processes.next_runs(info.services, utc_now()) if check_mode else ():
         progress(line)
-    return info if params["warn"] else replace(info, warnings=[])
+    warnings = info.warnings if params["warn"] else []
+    for copy, source in params.get("origins", {}).items():
+        original = str(score_file(source, project))
+        warnings = [warning.replace(copy, original) for warning in warnings]
+    return replace(info, warnings=warnings)
 
 
 def _domain_of_router(path: Path) -> str:

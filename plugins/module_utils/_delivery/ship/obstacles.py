@@ -117,13 +117,21 @@ def _running_commits(route: Route, hop: Hop) -> Iterator[tuple[str, str]]:
 def of_approved_plans(route: Route, hops: Sequence[Hop], again: str) -> Iterator[Obstacle]:
     """Name the approved plans of this version that another commit has made."""
     for hop in hops:
-        for saved in hop.target.waiting():
+        plans = hop.target.waiting()
+        if any(_is_own(route, hop, saved) for saved in plans):  # an earlier run has asked again on request
+            continue
+        for saved in plans:
             if _is_rival(route, hop, saved) and (approvals := count_approvals(hop, saved)):
                 commit = (saved.commit or "")[:12]
                 has = f"{approvals} approval{'' if approvals == 1 else 's'}"
                 cause = f"{hop.tag} waits in {hop.target.name} with {has}, but from commit {commit}."
                 keep = f"To carry that plan out: git switch --detach {commit} && {again}"
                 yield Obstacle(hop.target.name, cause, [keep, f"To ask again for this commit: {again} --replace"])
+
+
+def _is_own(route: Route, hop: Hop, saved: Saved) -> bool:
+    planned = {change.service for change in saved.plan.changes if change.version == hop.tag}
+    return route.commit.is_named_by(saved.commit) and planned == set(route.services)
 
 
 def _is_rival(route: Route, hop: Hop, saved: Saved) -> bool:

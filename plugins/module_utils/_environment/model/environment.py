@@ -238,6 +238,12 @@ class Environment:
         return {**given, "all": self.serving.get("keeps_all", False)}
 
     @property
+    def origins(self) -> dict[str, str]:
+        """The source in the checkout of each kept description."""
+        pairs = zip(self.serving.get("sources") or (), self.settings.slipway_services, strict=False)
+        return {kept: item["source"] for kept, item in pairs if kept and item.get("source") not in (None, kept)}
+
+    @property
     def builds(self) -> list[Mapping[str, Any]]:
         """The services that a run of site.yml builds."""
         kept = self.kept

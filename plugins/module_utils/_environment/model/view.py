@@ -133,6 +133,7 @@ def _services(environment: Environment) -> dict[str, Any]:
     return {
         "services": environment.services,
         "kept": environment.kept,
+        "origins": environment.origins,
         "builds": environment.builds,
         "checkout": environment.checkout,
         "tagged": environment.tagged,

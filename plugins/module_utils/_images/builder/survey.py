@@ -49,7 +49,8 @@ _BY_ENDING = {ending: language for language, endings in _LANGUAGES.items() for e
 _DOWNLOADED = re.compile(r"/(deps|remote)/https?/")
 """Deno names the modules in its cache by their hashes, without an ending."""
 # These have installed packages, which _unrecorded checks, a copy of other code, or the interpreter's own library.
-_ACCOUNTED = re.compile(r"/(node_modules|(site|dist)-packages|gems|__pycache__|lib(64)?/(python|ruby/)[0-9.]+)/")
+# Debian's sitecustomize.py is a configuration file, and the records of an image without dpkg list none of those.
+_ACCOUNTED = re.compile(r"/(node_modules|(site|dist)-packages|gems|__pycache__|lib(64)?/(python|ruby/)[0-9.]+|etc/python3[0-9.]*)/")
 _HOME = re.compile(r"(/(home|lib|local|opt|root|share|src|srv|usr|var|www))*/[^/]+(?=/)")
 """Matches the folder of an application, such as /app or /usr/src/shop, at the beginning of a file's path."""
 _EXAMPLES = 3

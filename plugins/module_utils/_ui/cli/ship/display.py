@@ -13,7 +13,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import duration
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.glance import WIDTH
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.output import tell
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report import fit
 
 _ERASE = "\r\x1b[K"
 _LOG_SECONDS = 300  # pipelines end a job that is silent for ten minutes
@@ -27,10 +29,17 @@ class Display:
     _is_drawn: bool = False
     _last_spoke: float = 0.0
 
+    def __post_init__(self) -> None:
+        self._last_spoke = self.clock.monotonic()
+
     def say(self, *lines: str) -> None:
         self._draw("")
         self._last_spoke = self.clock.monotonic()
         tell(map(printable, lines))
+
+    def erase(self) -> None:
+        """Remove the running line, so that an error gets a line of its own."""
+        self._draw("")
 
     def running(self, text: str) -> None:
         """Show what goes on. A log gets it only after a long silence."""
@@ -46,7 +55,7 @@ class Display:
         for warning in warnings:
             if warning not in self._warnings:
                 self._warnings.add(warning)
-                self.say(*f"[WARNING]: {warning}".splitlines())
+                self.say(*fit.lines(f"[WARNING]: {warning}".splitlines(), WIDTH))
 
     def wait(self, seconds: float, text: str, ends: Callable[[], bool] | None = None) -> None:
         """Wait for these seconds, or until ``ends`` says so. With it, the line counts up."""

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.periods imp
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs, next_steps, plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import naming, obstacles, tasks
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import glance, naming, obstacles, tasks
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.closed import ClosedGate, closed_gates, names_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Obstacle
@@ -354,7 +354,11 @@ class Shipment:
         return self.display.clock.now()
 
     def _plan(self, waiting: _Waiting) -> Sequence[str]:
-        return () if self.runner.verbose else waiting.brief
+        """Any gate but the approvals may need the details, such as the signatures that don't count."""
+        if self.runner.verbose:
+            return ()
+        needs_only_approvers = all(gate.opens_at or gate.code == "quorum" for gate in waiting.gates)
+        return glance.lines(waiting.saved) if needs_only_approvers else waiting.brief
 
     def _started(self, environment: str) -> Started:
         session = self.runner.sessions[environment]

@@ -7,6 +7,7 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 from contextlib import ExitStack
+from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
@@ -27,11 +28,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.report import
 def ship(place: EnvironmentSession, line: Line) -> int:
     if not any(line.words):
         raise InvalidInput(f"ship needs VERSION, as in: ./slipway {line.environment} ship v1.1.0")
+    display = Display(Clock())
+    place = replace(place, progress=display.running)  # several inventories are read, and a log needs no line for each
     with ExitStack() as stack:
-        return _shipment(place, line.words[0], Options.of(line.options), stack).run()
+        try:
+            return _shipment(place, line.words[0], Options.of(line.options), display, stack).run()
+        finally:
+            display.erase()
 
 
-def _shipment(place: EnvironmentSession, version: str, options: Options, stack: ExitStack) -> Shipment:
+def _shipment(place: EnvironmentSession, version: str, options: Options, display: Display, stack: ExitStack) -> Shipment:
     hops, sessions = environments.hops_to(place, stack)
     services = _services(place)
     shipped = _shipped(services, options.service and place.service(options.service))
@@ -39,9 +45,8 @@ def _shipment(place: EnvironmentSession, version: str, options: Options, stack: 
     names = [service.name for service in shipped]
     route = Route(version, checked_out, names, hops, ends=not environments.is_followed(place))
     read_services = [service for service in services if service in shipped or not service.built]
-    clock = Clock()
     words = plan.Shipment(route.last.name, version, options.service)
-    report = keep.path_of_shipment(place.project / place.note.home["state_dir"], clock.now())
+    report = keep.path_of_shipment(place.project / place.note.home["state_dir"], display.clock.now())
     is_verbose = bool(options.verbose) or os.environ.get("SLIPWAY_OUTPUT", "short") != "short"
     return Shipment(
         route,
@@ -49,7 +54,7 @@ def _shipment(place: EnvironmentSession, version: str, options: Options, stack: 
         untested=[service.name for service in shipped if not service.names_tests],
         runner=Runner(sessions, words, report, is_verbose, checked_out.parts),
         options=options,
-        display=Display(clock),
+        display=display,
     )
 
 

@@ -140,6 +140,7 @@ def test_interrupted_and_repeated_at_each_step_it_stops_for_the_person_and_promo
         shown = project.run("ship", "v1.0.0", ends=2)
         assert steps(shown) == [(PROD, "waits for approvals")], shown
         assert (shown.count("Promotion from"), len(shown.splitlines()) <= 30) == (1, True), shown
+        assert max(map(len, shown.splitlines())) <= 100, shown
 
     shown = project.run(*approve, ends=0)
     assert f"commit {project.hash[:12]}" in shown, "the approver sees the shipped commit"

@@ -15,7 +15,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.clock impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps import parse
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State, document
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import obstacles
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout, Commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.route import Hop, Route
@@ -354,7 +356,7 @@ def test_each_step_has_one_line_and_a_warning_and_the_plan_appear_once(world, ca
     world.warnings = ["shop has no probe"]
     assert world.ship() == 2
     shown = capsys.readouterr().out
-    assert (shown.count("shop has no probe"), shown.count("the plan"), shown.count("==> ")) == (1, 1, 8)
+    assert (shown.count("shop has no probe"), shown.count("Promotion from"), shown.count("==> ")) == (1, 1, 8)
     assert "==> dev: scan the images: done (5 s)\n" in shown
     assert "==> prod: promote v1.0.0-rc.1 to v1.0.0: waits for soak, restored, approvals (5 s)\n" in shown
     assert "waits for soak, approvals (5 s)\n" in shown, "the shown plan is that after the drill"
@@ -402,3 +404,19 @@ def test_it_does_not_pass_an_environment_whose_last_verification_has_failed(worl
     capsys.readouterr()
     world.ship(check=True)
     assert ("stage: promote" in capsys.readouterr().out) == repeats
+
+
+def test_a_plan_for_one_service_goes_on_beside_an_approved_one_for_all(world):
+    prod = world.places["prod"]
+    assert world.ship() == 2
+    joint, world.approve_at = prod.plan, 0
+    single = replace(joint, plan=replace(joint.plan, changes=joint.plan.changes[:1]), commit="b" * 40)
+    route = Route("v1.0.0", Commit("b" * 40, {}), ["shop"], [Hop(world.places["stage"], prod, None, tag="v1.0.0")])
+
+    def stops(*plans):
+        prod.waiting = lambda: plans
+        return bool(list(obstacles.of_approved_plans(route, route.hops, "ship")))
+
+    assert (stops(joint), stops(joint, single)) == (True, False)
+    plans = [joint.plan, single.plan]
+    assert [waiting.choose(plans, "v1.0.0", service) for service in ("", "shop", "mail")] == [0, 1, 0]
