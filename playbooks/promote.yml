@@ -5,7 +5,6 @@
 #   -e provision=true             after the gates, first create or update what the version needs; the plan covers that change
 #   -e commit=1a2b3c4             for pipelines: a missing build, verification or approval is a "not yet"
 #   -e resume=true                for schedules: go on with the waiting plan, and begin no other
-#   -e not_before=2027-03-01T09:00:00Z   ask the gates at this time, if it is less than a minute ahead
 #   -e rollback=true              return to a version that was recorded here before: -e version=v1.3.0 -e rollback=true
 # Exit status: 0 if the promotion is done (with --check: allowed), 75 if a gate says "not yet", 2 if a gate says no or a task failed.
 # The decisions are in _environment/model/promotion.py.

@@ -8,10 +8,12 @@
   ansible.builtin.import_playbook: build.yml
   vars:
     __slipway_deploys: true
+    __slipway_in_site: true
 
 - name: Provision the cluster and its services
   ansible.builtin.import_playbook: provision.yml
   vars:
+    __slipway_in_site: true
     # Only here it is certain that deploy.yml follows, which may then take over observability.
     __slipway_first: "{{ 'kind_result' not in __slipway_returned.results }}"
 

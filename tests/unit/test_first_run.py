@@ -65,7 +65,7 @@ def test_the_background_builds_the_images_that_the_role_asks_for(role, builds):
 
 
 BUILDS = {"builds": [{"name": "hello"}], "resources": {"redis": [{"service": "hello", "resource": "cache"}]}}
-BUILDING = {"slipway_stage": "build", "__slipway_deploys": True, "__slipway_score": BUILDS}
+BUILDING = {"slipway_stage": "build", "__slipway_in_site": True, "__slipway_score": BUILDS}
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ SHOP = {"needs": "a", "strategy": "rolling", "resources": {}}
 RUNNING = {"needs": "a", "image": "shop@1"}
 NEW_IMAGE = {
     "slipway_stage": "provision",
-    "__slipway_first": False,
+    "__slipway_in_site": True,
     "__slipway_lease": {"held": True},
     "__slipway_score": {"services": {"shop": SHOP}},
     "release_result": {"services": {"shop": RUNNING}},

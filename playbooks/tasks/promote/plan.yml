@@ -27,6 +27,7 @@
   ansible.builtin.include_tasks: preview.yml
   when: __plan.built
 
+# With the variable not_before, which ship sets, it first waits for the end of a soak.
 - name: Plan the promotion and ask every gate
   slipway.platform.promotion_plan:
     details: "{{ ansible_diff_mode }}"

@@ -38,7 +38,7 @@ _OTHERS = {"provision": {"registry", "image", "release"}, "promote": {"image", "
 """The roles that a run does not have if it begins with this stage. ``site.yml`` begins with ``build``."""
 
 _BUILDING = {"registry", "image", "ingress", "postgres", "observability", *SERVERS}
-_MARKS = ("allowed", "deploys", "cluster_started", "released_first", "release_failed", "repaired")
+_MARKS = ("allowed", "deploys", "in_site", "cluster_started", "released_first", "release_failed", "repaired")
 _OF_A_PROMOTION = ("cluster_result", "registry_result", "postgres_result", "secrets_result", "ingress_result")
 
 
@@ -58,7 +58,7 @@ class Switches:
     migrate_again: Sequence[str] = ()
     has_lease: bool = False
     observes_last: bool = False  # provisioning has left observability for the end of the run
-    in_site: bool = False  # the stage provision, between the two others of site.yml
+    in_site: bool = False  # site.yml runs all three stages
     cluster_started: bool = False  # a new cluster starts in the background
     released_first: bool = False  # the release came before provisioning
     release_failed: bool = False  # that release failed
@@ -78,7 +78,6 @@ class Switches:
             migrate_again=_names(value("migrate_again")),
             has_lease=bool(lease.get("held")),
             observes_last=is_on(value("__slipway_observes_last")),
-            in_site=is_set("__slipway_first"),
         )
 
     @property

@@ -31,7 +31,7 @@ def _is_whole(run: Run) -> bool:
 
 def _starts_cluster_early(environment: Environment, run: Run) -> bool:
     """The services are built meanwhile."""
-    return run.switches.deploys and _is_whole(run) and bool(environment.builds) and environment.settings.runs_cluster
+    return run.switches.in_site and _is_whole(run) and bool(environment.builds) and environment.settings.runs_cluster
 
 
 def started_together(environment: Environment, run: Run) -> list[str]:

@@ -12,6 +12,7 @@ import jinja2
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import FLAGS, VERBS
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import model
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Switches
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.inventory_cache import Note
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.session import EnvironmentSession
@@ -69,6 +70,8 @@ def in_file(path):
         if "slipway.platform.promotion'" in text:
             used.append(CHECKOUT / "plugins/module_utils/_environment/model/promotion_settings.py")
             names |= {each.name for each in fields(Request)} if "'planning')" in text else set()
+        if "slipway.has_step" in text:
+            names |= {switch.name for switch in fields(Switches)}
         if "slipway.steps" in text:
             used.append(CHECKOUT / "plugins/module_utils/_environment/model/steps.py")
     return names, used
