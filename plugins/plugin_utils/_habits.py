@@ -22,10 +22,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 Environ = Mapping[str, str]
 
 _VAULT = b"$ANSIBLE_VAULT;"
-# Programs are searched in PATH, and a service's source in its project.
-_NOT_FROM_THE_PLAYBOOK = ("helm", "kind", "kubectl", "kubectl_link", "vmalert", "source", "services.source")
+# Programs are searched in PATH.
+_NOT_FROM_THE_PLAYBOOK = ("helm", "kind", "kubectl", "kubectl_link", "vmalert", "source")
+_FIRST_IN_PROJECT = "services.source"
+_FILES_BY_NAME = ("keys", "tree.login_files")
+"""Dictionaries whose values are files that a module only reads."""
 # Modules only read these. A decrypted copy ends with the task, so a path that a container keeps is not among them.
-_ONLY_READ = ("_file", "_files", "_cert", "client_key", "secret_files.path", "secrets.file", ".kubeconfig")
+_ONLY_READ = ("_file", "_files", "_cert", "client_key", "secret_files.path", "secrets.file", ".kubeconfig", "openshift")
 _KEPT = ("tls.", "registries.", "login.", "kubernetes.kubeconfig", "cluster.kubeconfig")
 _CLUSTER_LISTS = ("kubernetes", "cluster")
 """The options of a module that reads several clusters."""
@@ -53,7 +56,7 @@ def applied(
     ``is_shipped``: the task is Slipway's own. A forgotten variable must not lead it away from its environment's cluster.
     """
     with ExitStack() as stack:
-        files = _Files(search_path, loader, stack)
+        files = _Files(search_path, loader, stack, params.get("project_dir") or ".")
         aliases = {alias for option in spec.values() for alias in option.get("aliases", ())}
         plain = files.within(spec, {name: value for name, value in params.items() if name not in aliases}, "")
         environ = {name: value for name, value in os.environ.items() if not (is_shipped and name.startswith("K8S_AUTH_"))}
@@ -146,13 +149,16 @@ def search_folders(search_path: Sequence[str]) -> list[str]:
 
 
 class _Files:
-    def __init__(self, search_path: Sequence[str], loader: Any, stack: ExitStack) -> None:
+    def __init__(self, search_path: Sequence[str], loader: Any, stack: ExitStack, project: str) -> None:
         self._search_path, self._loader, self._stack = search_path, loader, stack
+        self._project = self.located(project)
 
     def within(self, spec: Mapping[str, Any], params: Mapping[str, Any], above: str) -> dict[str, Any]:
         return {name: self._of(spec.get(name, {}), value, above + name) for name, value in params.items()}
 
     def _of(self, option: Mapping[str, Any], value: Any, name: str) -> Any:
+        if name in _FILES_BY_NAME and isinstance(value, Mapping):
+            return {key: self._read_only(path, f"{name}.{key}") for key, path in value.items()}
         is_path = "path" in (option.get("type"), option.get("elements"))
         if not value or not (is_path or "options" in option):
             return value
@@ -162,9 +168,14 @@ class _Files:
             return self.within(option["options"], value, f"{name}.")
         if isinstance(value, Mapping):  # the content of a kubeconfig
             return value
-        path = value if name in _NOT_FROM_THE_PLAYBOOK else self.located(value)
+        is_in_project = name == _FIRST_IN_PROJECT and os.path.lexists(Path(self._project, value))
+        path = value if is_in_project or name in _NOT_FROM_THE_PLAYBOOK else self.located(value)
         is_only_read = name == "src" or (name.endswith(_ONLY_READ) and not name.startswith(_KEPT))
         return self.decrypted(path, name) if is_only_read else path
+
+    def _read_only(self, path: Any, name: str) -> Any:
+        """The module reports a value that is no path."""
+        return self.decrypted(self.located(path), name) if path and isinstance(path, str) else path
 
     def located(self, path: str) -> str:
         """Prefer the working folder, as earlier releases did. A file that is nowhere stays there, too."""

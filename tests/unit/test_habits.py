@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+from contextlib import ExitStack
 
 import pytest
 import yaml
@@ -14,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils import _habits
 from ansible_collections.slipway.platform.plugins.plugin_utils._action import spec_of
 from support import actions, aws, kube_api
 from support.playbooks import ansible_playbook
+from support.tree import CHECKOUT
 
 pytestmark = pytest.mark.slow
 
@@ -179,3 +181,47 @@ def test_a_run_of_ansible_playbook_gets_advice_in_that_form(tmp_path):
     done = ansible_playbook("playbooks/status.yml", "-i", "local", extra=place, environ={"_SLIPWAY_VERBS": ""})
     assert "ansible-playbook site.yml -i " in " ".join(done.stdout.split()), done.stdout
     assert "./slipway" not in done.stdout
+
+
+SCORE = "apiVersion: score.dev/v1b1\nmetadata: {name: %s}\ncontainers: {web: {image: 'example.org/web:1'}}\n"
+
+
+def test_a_source_counts_from_its_project_and_else_from_the_playbook(tmp_path):
+    for folder, name in (("shop", "beside"), ("till", "shadowed"), ("project/till", "inside")):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / "score.yaml").write_text(SCORE % name)
+    sources = [({}, "shop", "beside"), ({"project_dir": "project"}, "till", "inside")]
+    tasks = [
+        {"slipway.platform.score_info": {"services": [{"source": source, "name": name}], "namespace": "shop", **project}} for project, source, name in sources
+    ]
+    done = play(tmp_path, tasks)
+    assert done.returncode == 0, done.stdout
+
+
+def path_options(spec, above=()):
+    for name, option in spec.items():
+        is_by_name = option.get("type") == "dict" and name in ("keys", "login_files")
+        if is_by_name or "path" in (option.get("type"), option.get("elements")):
+            yield (*above, name)
+        yield from path_options(option.get("options", {}), (*above, name))
+
+
+def with_path(spec, names, path):
+    """Return options that have only this path."""
+    option = spec[names[0]]
+    value = with_path(option["options"], names[1:], path) if names[1:] else path
+    if not names[1:] and option.get("type") == "dict":
+        value = {"ada": path}
+    return {names[0]: [value] if option.get("type") == "list" else value}
+
+
+def test_every_path_of_a_public_module_is_found_beside_the_playbook(tmp_path):
+    (tmp_path / "beside").touch()
+    files = _habits._Files([str(tmp_path)], None, ExitStack(), ".")
+    modules = [path.stem for path in CHECKOUT.glob("plugins/modules/*.py") if "platform.step" not in path.read_text()]
+    missed = set()
+    for spec in map(spec_of, modules):
+        for names in path_options(spec):
+            if files.within(spec, with_path(spec, names, "beside"), "") != with_path(spec, names, f"{tmp_path}/beside"):
+                missed.add(".".join(names))
+    assert missed == {"kind", "kubectl", "kubectl_link"}  # programs
