@@ -4,6 +4,7 @@
 - name: Build the ordered images
   hosts: all
   gather_facts: false
+  vars_files: [vars.yml]
   tasks:
     - name: Choose the host that acts
       ansible.builtin.import_tasks: tasks/one_host.yml

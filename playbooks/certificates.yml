@@ -54,8 +54,6 @@
         path: "{{ __certificates_dir }}"
         state: directory
         mode: "0755"
-      delegate_to: localhost # the acting host may be a server
-      become: false
 
   tasks:
     - name: Check every certificate

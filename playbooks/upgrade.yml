@@ -6,6 +6,7 @@
 - name: Upgrade the generated files and the pins
   hosts: all
   gather_facts: false
+  vars_files: [vars.yml]
   tasks:
     - name: Choose the host that acts
       ansible.builtin.import_tasks: tasks/one_host.yml

@@ -2,6 +2,11 @@
 # The environment's settings and the results of its roles as one value. Each use evaluates it again, so it includes the latest results.
 slipway: "{{ lookup('slipway.platform.environment') }}"
 
+# The acting host may be one of the team's servers. It only lends its variables: every task runs on the controller.
+ansible_connection: local
+ansible_become: false
+ansible_python_interpreter: "{{ ansible_playbook_python }}"
+
 # The person who runs the playbook.
 __slipway_user: "{{ lookup('ansible.builtin.env', 'USER') or lookup('ansible.builtin.pipe', 'id -un') }}"
 

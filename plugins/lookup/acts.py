@@ -11,6 +11,7 @@ description:
   - Only for Slipway's playbooks. It may change in any release.
   - Of all hosts of the play that have the same C(slipway_environment), one acts. That is the first with a local
     connection, or else the first.
+  - None acts after a check has found that this user may not read the environment's state.
 """
 
 EXAMPLES = r"""
@@ -41,19 +42,26 @@ _SOURCES = tuple(f"certificates_{kind}" for kind in ("files", "endpoints", "kube
 class LookupModule(LookupBase):
     def run(self, terms: Sequence[str], variables: Mapping[str, Any] | None = None, **options: Any) -> list[bool]:
         assert variables
+        if "__slipway_without_state" in variables:  # tasks/without_state.yml
+            return [False]
         # It includes the hosts that have failed, so no other host goes on in their place.
         names = tuple(variables["ansible_play_hosts_all"])
-        if len(names) == 1:
+        lists_certificates = variables.get("slipway_stage") == "certificates"
+        if len(names) == 1 and not lists_certificates:
             return [True]
         if names not in _ACTING:
             _ACTING[names] = hosts.acting([_host(name, variables["hostvars"][name]) for name in names])
-            if variables.get("slipway_stage") == "certificates":
+            if lists_certificates:
                 _warn_of_unread_sources({name: variables["hostvars"][name] for name in names}, _ACTING[names])
         return [variables["inventory_hostname"] in _ACTING[names]]
 
 
 def _warn_of_unread_sources(hostvars: Mapping[str, Mapping[str, Any]], acting: Collection[str]) -> None:
     """A group of servers may list certificates in a variable that only the acting host reads."""
+    for name in sorted(acting):
+        if hostvars[name].get("certificates_files") and not _host(name, hostvars[name]).is_controller:
+            advice = "set it for localhost in the inventory, or use certificates_host_files for the files of a server"
+            Display().warning(f"certificates_files of {name} names files of the controller: {advice}")
     for source in _SOURCES:
         read: list[Any] = [None, [], *(hostvars[name].get(source) for name in acting)]
         if unread := [name for name, own in hostvars.items() if own.get(source) not in read]:

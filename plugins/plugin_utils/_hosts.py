@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -19,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.plugin_utils._action import Co
 
 _MODULE = "slipway.platform.certificate_expiry_info"
 _LONGEST_REASON = 400
+_FAREWELL_OF_SSH = re.compile(r"(?:Shared c|C)onnection to \S+ closed\.")
 
 
 class VisitingAction(CoreAction):
@@ -77,7 +79,9 @@ class VisitingAction(CoreAction):
             self._task.environment = given
         self._facts = result.get("ansible_facts", {})  # the Python that Ansible has discovered
         if "answer" not in result:
-            output = result.get("module_stderr") or result.get("module_stdout") or ""
+            # With a terminal, which become gets without pipelining, the cause is in the standard output.
+            errors = _FAREWELL_OF_SSH.sub("", result.get("module_stderr") or "").strip()
+            output = errors or result.get("module_stdout") or ""
             # Ansible's own message only says that the output is no JSON.
             raise CommandFailed(_short(output[-_LONGEST_REASON:].strip() or str(result.get("msg", ""))))
         return str(result["answer"])

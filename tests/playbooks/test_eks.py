@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import json
+from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -201,3 +203,15 @@ def test_the_second_environment_finds_the_cluster_as_it_would_make_it(site: Site
     assert set(stage.result["subnets"]["isolated"]) == {"dev", "stage"}
     assert "/api/v1/namespaces/hello-dev" in site.kube.objects
     assert not [path for path in site.kube.objects if "hello-stage" in path], "developers have no rights in stage"
+
+
+def test_three_hosts_with_tags_of_their_own_share_one_network(site: Site) -> None:
+    role = {"role": "slipway.platform.eks", "vars": site.inputs | {"eks_tags": {"server": "{{ inventory_hostname }}"}}}
+    defaults = {"group/slipway.platform.aws": {"region": aws.REGION}}
+    play = {"hosts": "web", "gather_facts": False, "module_defaults": defaults, "roles": [role]}
+    (site.folder / "servers.ini").write_text("[web]\nweb1\nweb2\nweb3\n")
+
+    site.run_play(json.dumps([play]), "-i", "servers.ini")
+    created = Counter(call.operation for call in site.aws.log)
+    assert (created["CreateVpc"], created["CreateCluster"]) == (1, 1)
+    assert len(site.aws.client("ec2").describe_vpcs(Filters=[{"Name": "is-default", "Values": ["false"]}])["Vpcs"]) == 1

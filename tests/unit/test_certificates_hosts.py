@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from support import pki, sshd
+from support import kube_api, pki, sshd
 from support.pki import DAY
 from support.tls_zoo import Zoo, context, tls
 from support.tree import CHECKOUT, load_yaml
@@ -179,3 +179,70 @@ def test_the_playbook_has_one_table_for_servers_and_endpoints(fleet: Fleet) -> N
     }
     metrics = (state / "certificates/certificates.prom").read_text()
     assert metrics.count("\nslipway_certificate_verdict{") == len(rows)
+
+
+def whole_playbook(fleet: Fleet, hosts: dict[str, Any]) -> tuple[int, str, dict[str, Any]]:
+    """Run certificates.yml with all its steps. Return status, output, and the rows by host."""
+    state = fleet.folder / "state"
+    (fleet.folder / "auth.json").write_text('{"auths": {}}')
+    with kube_api.running() as cluster:
+        settings = {
+            **dict.fromkeys(("postgres_provider", "secrets_provider", "ingress_provider"), "local"),
+            **dict.fromkeys(("cluster_provider", "registry_provider"), "existing"),
+            "cluster_kubeconfig": str(cluster.kubeconfig(fleet.folder)),
+            "registry_host": f"localhost:{fleet.closed}",
+            **dict.fromkeys(("registry_auth_file", "registry_pull_secret_file"), str(fleet.folder / "auth.json")),
+            "slipway_environment": "prod",
+            "slipway_namespace": "shop",
+            "slipway_domain": "shop.test",
+            "slipway_services": [{"name": "hello", "source": str(CHECKOUT / "examples/hello")}],
+            "slipway_secrets": [],
+            "slipway_project_dir": str(fleet.folder),
+            "slipway_state_dir": str(state),
+        }
+        inventory = {name: settings | own for name, own in hosts.items()}
+        status, shown = fleet.run(inventory, [{"import_playbook": "slipway.platform.certificates"}])
+    assert "VERDICT" in shown, shown
+    rows = json.loads((state / "certificates/certificates.json").read_text())["certificates"]
+    return status, " ".join(shown.split()), {row["labels"].get("inventory_hostname"): row for row in rows}
+
+
+def test_the_playbook_needs_neither_localhost_nor_its_first_server(fleet: Fleet) -> None:
+    files = {"certificates_host_files": ["$TLS/web2/*"]}
+    elsewhere = {"ansible_python_interpreter": "/nowhere/python3", "ansible_become": True, "ansible_become_user": "nobody"}
+    hosts = {
+        "dark": fleet.server.host(ansible_port=fleet.closed, **elsewhere, **files),
+        "web2": fleet.server.host(**files),
+    }
+    status, shown, rows = whole_playbook(fleet, hosts)
+    assert (status, rows["dark"]["codes"], rows["web2"]["verdict"]) == (3, ["unreachable"], "ok"), shown
+    assert [advice for advice in ("delegate_to", "write become", "has no effect") if advice in shown] == []
+
+
+@pytest.mark.parametrize("controller", [{"localhost": HERE}, {}], ids=["with localhost", "without"])
+def test_files_of_the_controller_on_a_server_get_a_warning(fleet: Fleet, controller: dict[str, Any]) -> None:
+    server = fleet.server.host(certificates_files=[f"{fleet.folder}/web2/site.pem"])
+    _, shown, _ = whole_playbook(fleet, {"web1": server, "web2": server, **controller})
+    assert shown.count("use certificates_host_files for the files of a server") == 1, shown
+
+
+def test_a_failed_become_names_its_cause(fleet: Fleet) -> None:
+    causes = {
+        "asking": "sudo: a password is required",
+        "barred": "ada is not in the sudoers file.",
+    }
+    for name, cause in causes.items():
+        (fleet.folder / name).write_text(f"#!/bin/sh\necho '{cause}' >&2\nexit 1\n")
+        (fleet.folder / name).chmod(0o755)
+    causes["lacking"] = "lacking: not found"
+    hosts = {
+        f"{name}-{pipelining}": fleet.server.host(ansible_become_exe=f"{fleet.folder}/{name}", ansible_pipelining=pipelining)
+        for name in causes
+        for pipelining in (True, False)
+    }
+    read = {MODULE: {"files": ["$TLS/web2/*"], "remote_src": True}, "become": True, "become_user": "nobody"}
+    results, _ = fleet.results(hosts, {"read": read})
+    expected = causes | {"asking": "sudo password", "lacking": "/lacking: "}
+    assert {result["read"]["verdict"] for result in results.values()} == {"unknown"}
+    reasons = {host: result["read"]["certificates"][0]["reasons"][0] for host, result in results.items()}
+    assert [(host, reason) for host, reason in reasons.items() if expected[host.partition("-")[0]] not in reason] == []

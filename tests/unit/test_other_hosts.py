@@ -39,6 +39,12 @@ def test_every_play_for_all_hosts_begins_with_the_choice():
     assert load_yaml(CHECKOUT / "playbooks/tasks/begin.yml")[0]["ansible.builtin.import_tasks"] == ONE_HOST.name
 
 
+def test_every_play_that_chooses_a_host_stays_on_the_controller():
+    plays = [play for path in CHECKOUT.glob("playbooks/*.yml") if path.name != "vars.yml" for play in load_yaml(path)]
+    on_servers = [play["name"] for play in plays if play.get("hosts") == "all" and "vars.yml" not in play.get("vars_files", ())]
+    assert on_servers == ["Read the certificates of servers"]
+
+
 def run(folder, inventory, plays, *options):
     (folder / "hosts.ini").write_text(inventory)
     (folder / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": own} for own in plays]))
