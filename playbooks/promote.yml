@@ -30,6 +30,7 @@
   tasks:
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml
+      vars: {__slipway_checks: "{{ lookup('slipway.platform.promotion', 'first') }}"}
 
     - name: Plan the promotion, and ask every gate
       ansible.builtin.import_tasks: tasks/promote/plan.yml

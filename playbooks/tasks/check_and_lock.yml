@@ -2,7 +2,7 @@
 # The opening of a run. _environment/model/opening.py decides which of these steps it needs.
 - name: Read the results of earlier runs
   ansible.builtin.import_tasks: returned.yml
-  when: slipway_state_dir is defined
+  when: slipway_state_dir is defined and not slipway.opening.lacks_state
 
 - name: Check inventory and machine
   ansible.builtin.import_tasks: preflight.yml
@@ -15,6 +15,7 @@
   loop_control: {loop_var: __slipway_opening_step}
   vars:
     __steps:
+      - without_state.yml: "{{ slipway.opening.lacks_state }}"
       - scrapers.yml: "{{ slipway.opening.scrapers }}"
       - region.yml: "{{ slipway.opening.region }}"
       - lease.yml: "{{ slipway.opening.lease and slipway.home | length > 0 }}"

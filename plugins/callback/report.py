@@ -41,6 +41,7 @@ from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import is_forbidden
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import stage
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import keep, page
@@ -141,7 +142,8 @@ class CallbackModule(CallbackBase):
             text = page.of_run(self._run(stats, command))
             kept = keep.path_of(state, self._playbook.stem, self._began)
         # A run that ended before it created the environment's folder, or that removed it, leaves none. Check mode writes only what the user asks for.
-        written, problems = keep.save(text, kept if state.is_dir() and not command.check_mode else None, Path(self._wanted) if self._wanted else None)
+        keeps = not (command.check_mode or is_forbidden(state)) and state.is_dir()
+        written, problems = keep.save(text, kept if keeps else None, Path(self._wanted) if self._wanted else None)
         for path in written[-1:]:
             self._display.display(printable(f"report: {path}"), stderr=True)  # the standard output may be JSON
         for problem in problems:

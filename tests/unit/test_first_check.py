@@ -34,6 +34,7 @@ USED_BY = {
     "promotion_signer": {"image", "release"},
     "promotion_from": set(),
 }
+USER = ("unshare", "--map-user=1000", "--map-group=1000") if os.geteuid() == 0 else ()
 NEVER_NEEDED = {"slipway_domain", "slipway_login", "policy"}
 
 
@@ -97,14 +98,81 @@ def test_a_new_project_hears_of_everything_in_its_first_run(project: Path, crede
 
 def test_a_check_of_a_new_project_needs_neither_root_nor_keys(project: Path) -> None:
     filled_in = {"eks_endpoint_public_cidrs": ["203.0.113.7/32"], "eks_access": []}
-    user = ("unshare", "--map-user=1000", "--map-group=1000") if os.geteuid() == 0 else ()
     with simulated.running(account_id=EXAMPLE) as account:
         create_zone(account)
         account.log.clear()
         command = ("site.yml", "-i", "prod", "--check")
-        done = ansible_playbook(*command, folder=project, extra=filled_in, environ=account.environ, through=user)
+        done = ansible_playbook(*command, folder=project, extra=filled_in, environ=account.environ, through=USER)
         assert (done.returncode, account.writes) == (0, {}), done.stdout
     assert "slipway_backups.recipients is empty" in " ".join(done.stdout.split())
+
+
+def test_a_check_of_the_embedded_cluster_needs_no_root_and_names_what_it_cannot_see(project: Path, tmp_path: Path) -> None:
+    def check(*more: str) -> tuple[int, str]:
+        own = {"HOME": str(tmp_path / "home"), "PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": "", "XDG_DATA_HOME": ""}
+        own["SLIPWAY_OUTPUT"] = "short"
+        done = ansible_playbook("site.yml", "-i", "local", *more, folder=project, environ=own, through=USER)
+        return done.returncode, " ".join(done.stdout.split())
+
+    (tmp_path / "home").mkdir()
+    status, said = check("--check")
+    assert status == 0, said
+    unseen = ("this run needs root", "only root can see the containers", "only root can see the nodes")
+    assert [text for text in (*unseen, "would create or update local") if text not in said] == []
+    assert [path.name for path in (tmp_path / "home").iterdir()] == [".ansible"]
+    assert not (project / ".slipway").exists()
+
+    (project / ".slipway/local").mkdir(parents=True, mode=0)  # as after a run of root
+    status, said = check("--check")
+    assert (status, "it is unknown what a run would change" in said, "would have" in said) == (0, True, False), said
+    assert "would change nothing" not in said
+    (project / "services/shop/score.yaml").write_text("containers: 1")
+    status, said = check("--check", "--tags", "release")
+    assert (status, "score.yaml" in said, "does not exist yet" in said) == (2, True, False), said
+
+    status, said = check()
+    assert (status, "run it again as root" in said, "run the command as its owner" in said) == (2, True, True), said
+
+
+@pytest.mark.parametrize("packages", [["boto3", "botocore"], ["boto3", "botocore", "kubernetes", "jsonschema"]])
+def test_missing_packages_hide_no_other_finding(project: Path, tmp_path: Path, packages: list[str]) -> None:
+    (tmp_path / "sitecustomize.py").write_text(f"import sys\nsys.modules.update(dict.fromkeys({packages}))\n")
+    extra = {"promotion_signer": SIGNER, "eks_zones": ["eu-central-1a"]}
+    done = ansible_playbook("site.yml", "-i", "prod", folder=project, extra=extra, environ={"PYTHONPATH": str(tmp_path)})
+    said = " ".join(done.stdout.split())
+    missing, *_ = re.findall(r"these Python packages are missing: (.*?); install with: pip install", said) or [said]
+    assert set(missing.split(", ")) == set(packages) - {"botocore"}
+    named = ("EKS needs two zones", "slipway_backups.recipients is empty", "eks_access could not be checked")
+    assert [text for text in named if text not in said] == [], said
+
+
+@pytest.mark.parametrize(
+    ("given", "named"),
+    [
+        ({}, "name the key that signs the record"),
+        ({"promotion_signer": SIGNER}, "the key alias/slipway-prod can't sign"),
+        ({"promotion_signer": {"name": "prod", "key_file": "lost.key"}}, "lost.key can't be read"),
+        ({"signer": "ada"}, "say where the key of ada is"),
+    ],
+)
+def test_a_promotion_hears_of_its_key_with_all_else(project: Path, given: dict[str, Any], named: str) -> None:
+    with simulated.running(account_id=OWN) as account:
+        extra = {"aws_account_id": OWN, **given}
+        done = ansible_playbook("promote.yml", "-i", "prod", folder=project, extra=extra, environ=account.environ)
+    _, _, findings = " ".join(done.stdout.split()).partition("problems prevent this run")
+    others = ("name the version to promote", "promotion_from has the example account", "names signing keys")
+    assert [text for text in (named, *others) if text not in findings] == [], done.stdout
+
+
+@pytest.mark.parametrize(
+    "source",
+    ["https://registry.test", "registry.test/", "registry.test/Stage", "registry.test/a:1", "stage", "1234.dkr.ecr.eu-west-1.amazonaws.com"],
+)
+def test_a_malformed_source_stops_only_a_promotion(account: simulated.Aws, tmp_path: Path, source: str) -> None:
+    findings, warnings = checked(tmp_path, promotion_from=source)
+    assert ("promotion_from" in variables(findings), "promotion_from" in variables(warnings)) == (False, True)
+    findings, _ = checked(tmp_path, {"slipway_stage": "promote"}, promotion_from=source)
+    assert f"promotion_from is {source!r}, which" in findings[0]
 
 
 def test_a_load_balancer_for_an_own_cluster_takes_its_network_from_the_inventory(project: Path, tmp_path: Path) -> None:
@@ -134,8 +202,8 @@ def test_only_the_roles_of_a_run_stop_it(account: simulated.Aws, tmp_path: Path,
     ("playbook", "refused"),
     [
         ({"slipway_stage": "build"}, set()),
-        ({"slipway_stage": "promote"}, {"promotion_from"}),
-        ({"slipway_stage": "promote", "rollback": True}, set()),
+        ({"slipway_stage": "promote"}, {"promotion_from", "policy"}),
+        ({"slipway_stage": "promote", "rollback": True}, {"policy"}),
         ({"slipway_stage": "teardown"}, set()),
     ],
 )

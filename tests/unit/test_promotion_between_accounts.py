@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.p
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from support import actions, kube_api
+from support.environments import Environment
 from support.kube_api import KubeApi
 from support.playbooks import ansible_playbook
 from support.registry import FakeRegistry, serve
@@ -206,6 +207,39 @@ class Production:
         environ = {name: value for name, value in os.environ.items() if name.startswith("AWS_")}
         done = ansible_playbook("-i", self.folder / "hosts.yml", playbook, *arguments, environ=environ)
         return done.returncode, done.stdout
+
+
+def first_check(accounts: Accounts, source: str, stage: str, **more: Any) -> tuple[list[str], list[str]]:
+    """Return the findings and the warnings about promotion_from. The inventory of stage names its registry."""
+    variables = accounts.folder / "stage/group_vars/all.yml"
+    variables.parent.mkdir(parents=True, exist_ok=True)
+    variables.write_text(json.dumps({"registry_provider": "ecr", "aws_account_id": STAGE, "aws_region": "eu-central-1"}))
+    given = {"promotion_from": source, "promotion_ca_file": str(accounts.ca_file), "slipway_stage": stage, **more}
+    given |= {"promotion_policy": str(accounts.folder / "policy.yml"), "inventory_dir": str(accounts.folder / "prod")}
+    prod = Environment("prod", slipway_state_dir=str(accounts.folder / "state"), **given)
+    listed = prod.of("lookup('slipway.platform.environment', 'prerequisites')")
+    wanted = [item for item in listed if item["variable"] == "promotion_from"]
+    result = actions.run("preflight", environment="prod", aws=prod.of("slipway.run.aws"), prerequisites=wanted)
+    assert "findings" in result or not result.get("failed"), result
+    return result.get("findings", []), list(result.get("warnings", ()))
+
+
+def test_the_first_check_tries_the_source(accounts: Accounts) -> None:
+    [refused], _ = first_check(accounts, FROM, "promote")
+    assert re.match(f"promotion_from can't be read: .*add {PROD} to registry_pull_accounts", refused)
+    assert first_check(accounts, FROM, "provision") == ([], [f"{refused}; this run does not need it"])
+    assert first_check(accounts, FROM, "promote", resume=True)[0] == []
+    assert first_check(accounts, FROM, "promote", rollback=True) == ([], [])
+    grant(accounts, registry_pull_accounts=[PROD], registry_approvers=[])
+    assert first_check(accounts, FROM, "promote") == ([], [])
+
+
+def test_a_source_that_the_previous_inventory_contradicts_must_have_the_services(accounts: Accounts) -> None:
+    [contradicted], _ = first_check(accounts, TO, "promote")
+    assert f"the inventory of stage has its images in account {STAGE} and region eu-central-1" in contradicted
+    assert first_check(accounts, TO, "provision")[0] == []
+    accounts.world.client("ecr").create_repository(repositoryName="hello")  # a replica
+    assert first_check(accounts, TO, "promote") == ([], [contradicted])
 
 
 def test_the_playbooks_promote_what_two_people_of_production_approved(accounts: Accounts) -> None:

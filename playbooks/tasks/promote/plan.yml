@@ -1,6 +1,6 @@
 ---
 # Changes nothing but the plan's file. Sets __plan.
-- name: Check the options of the promotion
+- name: Check the promotion against the environment
   ansible.builtin.assert:
     that: __mistakes | length == 0
     fail_msg: "{{ __mistakes | join('; ') }}"

@@ -74,3 +74,12 @@ def write_if_different(path: Path, content: bytes | str, mode: int = 0o600) -> b
         pass
     write(path, data, mode)
     return True
+
+
+def is_forbidden(folder: Path) -> bool:
+    """Tell whether this user may not look into a folder, or not even see if it exists."""
+    try:
+        os.scandir(folder).close()
+    except OSError as error:
+        return isinstance(error, PermissionError)
+    return False

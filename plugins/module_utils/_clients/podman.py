@@ -94,6 +94,11 @@ def data_dir(env: Mapping[str, str] = os.environ) -> Path:
     return base / "slipway" / "containers"
 
 
+def is_hidden(check_mode: bool) -> bool:
+    """Tell whether a check must do without the containers, which are root's. Other runs ask podman, and fail."""
+    return check_mode and os.geteuid() != 0
+
+
 def run_dir(data: Path) -> Path:
     """Return the folder for state that a reboot removes. Each data folder has its own."""
     return Path("/run/slipway") / (data.name if data == data_dir({}) else hashlib.sha256(str(data).encode()).hexdigest()[:12])

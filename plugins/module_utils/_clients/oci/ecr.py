@@ -19,6 +19,11 @@ def is_ecr(registry: str) -> bool:
     return _HOST.fullmatch(registry) is not None
 
 
+def account_of(registry: str) -> str:
+    match = _HOST.fullmatch(registry)
+    return match["account"] if match else ""
+
+
 def region_of(registry: str) -> str:
     match = _HOST.fullmatch(registry)
     return match["region"] if match else ""

@@ -27,13 +27,15 @@ _FILES = {
 def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
     """Return the options of ``preflight`` for the machine. Sizes are in GiB."""
     here = run.on_this_machine(settings)
-    embedded = here and settings.runs_cluster
+    # Without its state, a cluster that runs would count as a new one that lacks ports and memory.
+    embedded = here and settings.runs_cluster and not run.lacks_state(settings)
     home = Path(environ.get("HOME") or "/")
     caches, data = (Path(environ.get(name) or home / below) for name, below in (("XDG_CACHE_HOME", ".cache"), ("XDG_DATA_HOME", ".local/share")))
     files = {name: getattr(settings, name) for (kind, provider), names in _FILES.items() if getattr(settings, kind) == provider for name in names}
     files |= {"ingress_gateway.ca_file": settings.gateway_ca_file} if settings.gateway_ca_file else {}
     return {
         "root": here,
+        "lock": f"/run/slipway/{settings.local_name}.lock" if here else None,
         "programs": PROGRAMS if here else {},
         "packages": installed.needed(settings, run),
         "ports": {getattr(settings, name): name for name in _PORTS if name not in settings.unset} if embedded else {},

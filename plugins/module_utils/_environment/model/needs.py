@@ -6,8 +6,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings, Value
@@ -175,6 +177,11 @@ class Run:
             return self.builds
         return not self.checks and bool(_BUILDING.intersection(self.roles) - {"registry"})
 
+    def lacks_state(self, settings: Settings) -> bool:
+        """Whether this is a run of site.yml by a user who may not read the state, as after a run of root."""
+        of_site = self.stage in ("build", "provision", "deploy")
+        return of_site and files.is_forbidden(Path(settings.slipway_state_dir))
+
     @property
     def uses_cluster(self) -> bool:
         """Whether the run works inside the cluster."""
@@ -205,6 +212,8 @@ class Run:
 
     def absent(self, settings: Settings, results: Results) -> list[str]:
         """Return the needed results that neither an earlier run stored nor this run creates."""
+        if self.lacks_state(settings):
+            return []
         taken = [f"{role}_result" for asked in self.roles for role in TAKES[asked]] if self.needs is None else self.needs
         made = {f"{role}_result" for role in self.roles} | {"existing_result"}
         made -= set(BORROWED if settings.slipway_guest_of else ())

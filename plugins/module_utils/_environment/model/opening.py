@@ -32,6 +32,7 @@ def _lock(environment: Environment, run: Run, features: Mapping[str, Any]) -> di
         "admin_only": run.stage in STAGES and not run.row.any_role,
         # Without the cluster, an empty list would say that nothing waits. A saved plan needs none.
         "required": run.row.lists_plans and not given.plan and environment.settings.cluster_provider != "existing",
+        "lacks_state": run.lacks_state(environment.settings),
         "scrapers": bool(features["scrapers"]),
         "region": bool(environment.settings.standby_region) and run.uses_cluster and asks_store,
         # A takeover ends another run, so the playbooks first make sure that their rollback is allowed.

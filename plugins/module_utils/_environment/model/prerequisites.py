@@ -4,10 +4,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass
+from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, is_on
@@ -27,15 +29,32 @@ class Prerequisite:
     file: str | None = None
 
 
+@dataclass(frozen=True)
+class Source:
+    """The value for ``promotion_from``. ``access``: see ``PromotionSettings``. ``inventories``: the folder of all.
+
+    ``may_be_copied``: the run goes on with a plan, whose images may have arrived already.
+    """
+
+    registry: str
+    services: Sequence[str]
+    access: Mapping[str, str]
+    inventories: str
+    may_be_copied: bool
+
+
 def of(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
     """Return all for the stages of site.yml. A promotion or a rebuild may be urgent, and gets only those it uses."""
     if run.switches.offline or run.stage not in (*_OF_SITE, "promote", "rebuild"):
         return []
     settings, roles = environment.settings, _roles(run)
-    listed = [*_of_cluster(settings, roles, value), *_of_account(settings, run, roles, value)]
+    listed = [*_of_cluster(settings, roles, value), *_of_account(settings, roles)]
     listed += _of_backups(settings, run, roles)
+    listed += _of_source(environment, run, value)
     if run.stage in _OF_SITE:
         return [*listed, *_of_keys(environment, run, roles, value)]
+    if run.promotes:
+        listed += _of_record(run, value)
     if run.promotes and settings.on_aws:
         listed.append(Prerequisite("promotion_policy", True, {"signed": True}, promotion_settings.policy(value)))
     return [prerequisite for prerequisite in listed if prerequisite.used]
@@ -56,14 +75,39 @@ def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[P
         yield Prerequisite("slipway_login", False, file=promotion_settings.policy(value))
 
 
-def _of_account(settings: Settings, run: Run, roles: set[str], value: Value) -> Iterator[Prerequisite]:
+def _of_account(settings: Settings, roles: set[str]) -> Iterator[Prerequisite]:
     if settings.ingress_provider == "aws":
         yield Prerequisite("ingress_aws", "ingress" in roles, settings.ingress_aws)
         yield Prerequisite("slipway_domain", False, settings.slipway_domain)
     if settings.registry_provider == "ecr":
         yield Prerequisite("registry_pull_accounts", "registry" in roles, list(settings.registry_pull_accounts))
-    if settings.on_aws:
-        yield Prerequisite("promotion_from", run.promotes and not run.rolls_back, value("promotion_from"))
+
+
+def _of_source(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:
+    """A rollback takes its images from the environment's own registry."""
+    written, inventory = value("promotion_from"), value("inventory_dir")
+    if not isinstance(written, str) or not written:
+        return
+    services = [service for service in environment.settings.slipway_services if isinstance(service, Mapping)]
+    source = Source(
+        registry=written,
+        services=[str(service["name"]) for service in services if "name" in service],
+        access=promotion_settings.PromotionSettings(environment, run, value).access,
+        inventories=str(Path(inventory).resolve().parent) if inventory else "",
+        may_be_copied=run.resumes or run.switches.plan,
+    )
+    used = run.promotes and not run.rolls_back
+    yield Prerequisite("promotion_from", used, asdict(source), promotion_settings.policy(value))
+
+
+def _of_record(run: Run, value: Value) -> Iterator[Prerequisite]:
+    """Yield the key that signs a promotion's record. The promotion's own checks say so if none is named."""
+    try:
+        signer = promotion_settings.signer(value, run.stage, {})
+    except SlipwayError:
+        return
+    if signer:
+        yield _signer("promotion_signer", not run.checks, signer)
 
 
 def _of_backups(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prerequisite]:

@@ -10,12 +10,14 @@ from dataclasses import dataclass, field, fields
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import verification
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import signer as signer_of
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify.verdict import OF_THE_SERVICE
 
@@ -122,9 +124,23 @@ class Promotion:
     def _kubeconfig(self) -> str:
         return "" if self._pulls else self.settings.environment.kubeconfig
 
-    def mistakes(self, signer: Result, callbacks: Sequence[str], command: Command) -> list[str]:
+    def checks(self, callbacks: Sequence[str]) -> list[dict[str, Any]]:
+        """Return the mistakes that need neither results nor services, as the option ``checks`` of ``preflight``."""
+        mistakes = list(self.request.mistakes(self.settings.run.checks))
+        try:
+            signer = signer_of(self.settings.value, self.settings.run.stage, {})
+        except SlipwayError as error:
+            mistakes.append(error.message)
+        else:
+            if not (self.settings.run.checks or _KEYS & signer.keys()):
+                mistakes.append(f"name the key that signs the record: {_NO_KEY}")
+        if "slipway.platform.exit_status" not in callbacks:
+            mistakes.append(f"enable slipway.platform.exit_status in ansible.cfg (callbacks_enabled): {_NO_STATUS}")
+        return [{"that": False, "otherwise": printable(mistake)} for mistake in mistakes]
+
+    def mistakes(self, command: Command) -> list[str]:
         environment, request = self.settings.environment, self.request
-        found = list(request.mistakes(self.settings.run.checks))
+        found = []
         if request.provisions and (unknown := self.progress.slipway_returned.get("unknown")):
             found.append(f"provisioning needs the state of the environment: {unknown}")
         if "registry" not in environment.results and environment.settings.registry_provider == "local":
@@ -132,10 +148,6 @@ class Promotion:
         if request.service is not None and request.service not in self._built and not request.back:
             where = f"in slipway_services of {environment.name} that is built from source"
             found.append(f"there is no service {request.service} {where}; there are: {', '.join(self._built)}")
-        if not (self.settings.run.checks or _KEYS & signer.keys()):
-            found.append(f"name the key that signs the record: {_NO_KEY}")
-        if "slipway.platform.exit_status" not in callbacks:
-            found.append(f"enable slipway.platform.exit_status in ansible.cfg (callbacks_enabled): {_NO_STATUS}")
         return [printable(each) for each in found]
 
     def planning(self, signer: Result, user: str) -> dict[str, Any]:

@@ -162,7 +162,10 @@ def policy(value: Value) -> str:
 
 def signer(value: Value, stage_name: str, environ: Mapping[str, str]) -> dict[str, Any]:
     """Return the option ``signer`` of modules; empty without a key. A typed key replaces one in KMS or Transit."""
-    listed, row = dict(value("promotion_signer") or {}), stage(stage_name)
+    written, row = value("promotion_signer"), stage(stage_name)
+    if written and not isinstance(written, Mapping):
+        raise InvalidInput("promotion_signer must be a dictionary, such as {name: prod, key_file: prod.key}")
+    listed = dict(written or {})
     # For other playbooks, a key without a signer is that of the backups.
     if value("signer") is None and (value("key") is None or not row.signs):
         return listed

@@ -9,7 +9,7 @@ import os
 import shlex
 import shutil
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +26,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
 GIB = 1024**3
 _SBIN = "/usr/sbin"
 _TAGS_OF_ANSIBLE = ("all", "tagged", "untagged", "always", "never")
+_NOT_ROOT = (
+    "this user is not root, so the check looks neither at containers, nor at the firewall, nor at root's caches and "
+    "free disk; without --check, this run needs root (sudo -i)"
+)
 
 
 @dataclass(frozen=True)
@@ -55,6 +59,7 @@ class Request:
     warnings: Sequence[str] = ()
     nodes: str = ""
     packages: Mapping[str, str] = field(default_factory=dict)
+    check_mode: bool = False
 
 
 @dataclass(frozen=True)
@@ -87,6 +92,8 @@ def this_machine() -> Machine:
 
 def check(request: Request, machine: Machine) -> Result:
     """Raise ``InvalidInput`` with a line for each problem, or return the result."""
+    if request.check_mode and request.root and machine.uid != 0:
+        request = _for_an_ordinary_user(request, machine)
     hindering = machine.for_nodes() if request.nodes else ()
     # Nodes that exist have worked here, and their repair must not depend on our judgement.
     fatal = [each.text for each in hindering if each.certain and request.nodes == "new"]
@@ -114,6 +121,27 @@ def check(request: Request, machine: Machine) -> Result:
         message += "".join(f"\n  next:  {step}" for step in _without_aws(request))
         raise InvalidInput(message, findings=findings, warnings=warnings)
     return Result(request.environment, warnings=warnings)
+
+
+def _for_an_ordinary_user(request: Request, machine: Machine) -> Request:
+    """A check builds and starts nothing, so it only warns of what root's run would lack."""
+    not_in_sbin = {name: package for name, package in request.programs.items() if not machine.which(f"{_SBIN}/{name}")}
+    unseen = [f"{port} ({setting})" for port, setting in sorted(request.ports.items()) if _is_unseen(port, machine)]
+    warnings = [
+        *request.warnings,
+        _NOT_ROOT,
+        *_programs(not_in_sbin, machine),
+        *_ports(request, machine),
+        *([f"only root can tell whether this environment is what listens on {', '.join(unseen)}"] if unseen else ()),
+        *_memory(request.memory, machine),
+        *(finding.text for finding in (machine.for_nodes() if request.nodes else ())),
+    ]
+    return replace(request, root=False, programs={}, ports={}, disk={}, memory=0.0, nodes="", warnings=warnings)
+
+
+def _is_unseen(port: int, machine: Machine) -> bool:
+    listener = machine.listener(port)
+    return listener is not None and not listener.pid
 
 
 def _without_aws(request: Request) -> Iterable[str]:
@@ -176,7 +204,7 @@ def _programs(programs: Mapping[str, str], machine: Machine) -> Iterable[str]:
 
 
 def _packages(needed: Mapping[str, str]) -> Iterable[str]:
-    missing = {imported: name for imported, name in needed.items() if not _is_installed(imported)}
+    missing = {imported: name for imported, name in needed.items() if not is_installed(imported)}
     if packages := [name for imported, name in missing.items() if not installed.is_collection(imported)]:
         install = f"pip install --requirement {shlex.quote(str(Path(ROOT, 'requirements.txt')))}"
         yield f"these Python packages are missing: {', '.join(packages)}; install with: {install}"
@@ -185,7 +213,7 @@ def _packages(needed: Mapping[str, str]) -> Iterable[str]:
         yield f"these collections are missing: {', '.join(collections)}; install with: {install}"
 
 
-def _is_installed(imported: str) -> bool:
+def is_installed(imported: str) -> bool:
     try:
         return importlib.util.find_spec(imported) is not None
     except ImportError:  # its parent is missing, too

@@ -7,7 +7,6 @@ A value of the wrong type gives no problem here: the check of the inventory name
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
@@ -17,9 +16,11 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.identity import Meant
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite, Source
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import source as sources
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options as signing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam import principals
@@ -153,11 +154,44 @@ def _pulling(accounts: Prerequisite, account: Account) -> Iterator[Problem]:
         yield Problem(f"registry_pull_accounts has the example account {example}: {advice}", not account.is_example)
 
 
-def _source(source: Prerequisite, account: Account) -> Iterator[Problem]:
-    registry = re.match(r"(\d{12})\.dkr\.ecr", str(source.value))
-    if registry and registry[1] in _EXAMPLE_ACCOUNTS - {account.id}:
+def _source(given: Prerequisite, account: Account) -> Iterator[Problem]:
+    """Only a promotion, a new cluster and a doubt are worth a request to the registry."""
+    source = Source(**given.value)
+    try:
+        host = sources.host_of(source)
+    except InvalidInput as error:
+        yield Problem(error.message)
+        return
+    owner = ecr.account_of(host)
+    if owner in _EXAMPLE_ACCOUNTS - {account.id}:
         advice = "write the registry from which promotions copy"
-        yield Problem(f"promotion_from has the example account {registry[1]}: {advice}", not account.is_example)
+        yield Problem(f"promotion_from has the example account {owner}: {advice}", not account.is_example)
+        return
+    contradiction = _contradiction(host, sources.upstream(source, Path(given.file or "")))
+    is_needed = given.used and not source.may_be_copied
+    answer = sources.Answer()
+    if account.is_reached and (is_needed or contradiction or (account.meant.cluster and account.lacks_cluster)):
+        try:
+            answer = sources.ask(source)
+        except SlipwayError as error:
+            yield Problem(f"promotion_from could not be checked: {error.message}", certain=False)
+    if contradiction:  # a registry with the services may be a replica
+        yield Problem(contradiction, not (answer.has_services or source.may_be_copied))
+    elif answer.refusal:
+        grant = f"; if it is right, add {account.id} to registry_pull_accounts of the environment that owns it"
+        advice = grant if owner not in ("", account.id) else ""
+        yield Problem(f"promotion_from can't be read: {answer.refusal}{advice}", not source.may_be_copied)
+
+
+def _contradiction(host: str, upstream: sources.Upstream | None) -> str:
+    if upstream is None or upstream.account in _EXAMPLE_ACCOUNTS or not ecr.is_ecr(host):
+        return ""
+    if (ecr.account_of(host), ecr.region_of(host)) == (upstream.account, upstream.region):
+        return ""
+    return (
+        f"promotion_from is {host}, but the inventory of {upstream.environment} has its images in account "
+        f"{upstream.account} and region {upstream.region}: write that registry, unless this one is its replica"
+    )
 
 
 def _backups(given: Prerequisite, account: Account) -> Iterator[Problem]:

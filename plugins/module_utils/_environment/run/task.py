@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -43,22 +43,35 @@ def preflight(params: dict[str, Any], check_mode: bool, progress: Progress, star
     ports = {int(port): str(setting) for port, setting in params.pop("ports").items()}
     disk = {str(path): float(size) for path, size in params.pop("disk").items()}
     wrong = [each["otherwise"] for each in params.pop("checks") if not each["that"]]
-    verdict = judge(wrong) if params.pop("inventory") else Verdict(wrong)
+    verdict = _verdict(judge, wrong, params["packages"]) if params.pop("inventory") else Verdict(wrong)
+    if aws:
+        params["packages"] = {**params["packages"], "boto3": "boto3"}
     account, differences = _account(params["environment"], aws, wrong, progress)
     wanted = [Prerequisite(**item) for item in params.pop("prerequisites")]
     lacking = prerequisites.judge(wanted, account)
     mistakes = [*verdict.mistakes, *differences, *lacking.mistakes]
     warnings = [*verdict.warnings, *lacking.warnings]
+    lacks_state = bool(directory) and files.is_forbidden(Path(directory))
+    if lacks_state:
+        forbidden = f"this user may not read the environment's state in {directory}: run the command as its owner"
+        (warnings if check_mode else mistakes).append(forbidden)
     request = checks.Request(**params, started=started, ports=ports, disk=disk, elsewhere=mistakes, warnings=warnings)
-    result = checks.check(request, checks.this_machine())
+    result = checks.check(replace(request, check_mode=check_mode), checks.this_machine())
     if lock and not check_mode:
         # The parent of this worker is ansible-playbook: the lock ends with it.
         _lock.take(Path(lock), os.getppid(), f"environment {params['environment']}")
-    if not directory or (Path(directory) / files.GITIGNORE).exists():
+    if not directory or lacks_state or (Path(directory) / files.GITIGNORE).exists():
         return result
     if not check_mode:
         files.make_state_folder(Path(directory))
     return replace(result, changed=True)
+
+
+def _verdict(judge: Judge, mistakes: Sequence[str], packages: Collection[str]) -> Verdict:
+    """A missing package is a finding of its own, and must not hide the others."""
+    if "jsonschema" in packages and not checks.is_installed("jsonschema"):
+        return Verdict(mistakes, ["the inventory's variables could not be checked without jsonschema"])
+    return judge(mistakes)
 
 
 def _account(
@@ -70,9 +83,12 @@ def _account(
     """Return the account, and its differences from the inventory. Only a mistake in the way to it keeps AWS unasked."""
     if not aws:
         return prerequisites.Account(identity.Meant(environment, "")), []
-    kubeconfig = Path(aws["kubeconfig"]) if aws["kubeconfig"] else None
+    is_readable = aws["kubeconfig"] and not files.is_forbidden(Path(aws["kubeconfig"]).parent)
+    kubeconfig = Path(aws["kubeconfig"]) if is_readable else None
     meant = identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig)
     if not (aws["account_id"] and aws["region"]) or _WAY_TO_AWS.intersection(map(variable_of, mistakes)):
+        return prerequisites.Account(meant), []
+    if not checks.is_installed("boto3"):  # the option packages names it
         return prerequisites.Account(meant), []
     connection = connect(aws, progress)
     compared = identity.compare(connection, meant)

@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, ports
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Busy, CommandFailed, InvalidInput, NotReady, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import is_forbidden
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, foretold_if
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.registry import files as registry_files
@@ -131,6 +132,18 @@ def ensure(
             step.do()
         if request.state == "present":
             _wait(request, podman, clock, sleep)
+    return _result(request, [step.words for step in steps], warnings)
+
+
+def foresee(request: Request) -> Result:
+    """Return the plan for a user who can't ask podman. Only a registry without any files is known to need a start."""
+    names = [request.container(process) for process in (PUSH, PULL)]
+    is_new = request.state == "present" and not is_forbidden(request.path) and not request.path.exists()
+    unknown = f"only root can see the containers {' and '.join(names)}, so their state is unknown"
+    return _result(request, [f"start {name}" for name in names if is_new], [unknown])
+
+
+def _result(request: Request, actions: list[str], warnings: list[str]) -> Result:
     return Result(
         host=request.host,
         ca_file=str(request.ca_file or ""),
@@ -138,7 +151,7 @@ def ensure(
         pull_secret_file=str(request.path / "pull-secret.json"),
         node_host={"endpoint": f"https://{request.container(PULL)}:{PULL.port}", "ca_file": str(request.ca_file or "")},
         data_dir=str(request.data_dir),
-        actions=[step.words for step in steps],
+        actions=actions,
         warnings=warnings,
     )
 

@@ -33,6 +33,8 @@ def converge(
     validate(request)
     if request.state == "present" and not check_mode and (absent := missing(request)):
         raise InvalidInput(f"the registry's certificate authority {absent[0]} does not exist: create it before the cluster, or leave out ca_file")
+    if engine is None and podman.is_hidden(check_mode):
+        return _by_the_record(request)
     if engine is None and not (check_mode and not podman.data_dir().exists()):
         engine = Engine(command.find("podman", "podman"), podman.environment(request.cache))
     seen = observe(request, engine)
@@ -56,6 +58,17 @@ def converge(
         wrong = _foreseen(request, engine)
     result = _result(request, seen, decided, () if decided.create else wrong, items, clock() - started, kept_network)
     return replace(result, network_policy=policies.state, refused=list(policies.refused))
+
+
+def _by_the_record(request: Request) -> Result:
+    """Return the plan for a user who can't ask podman: it has only the changes that the cluster's folder shows."""
+    seen = observe(request, None)
+    if seen.record is not None:
+        seen = replace(seen, nodes=dict.fromkeys(request.cluster.node_names, "running"), network=True)
+    result = _result(request, seen, plan(request, seen), (), [], 0.0, False)
+    basis = "the record of the last run" if seen.record is not None else "the lack of a record of an earlier run"
+    unknown = f"only root can see the nodes of {request.cluster.name}, so their state is unknown"
+    return replace(result, warnings=[f"{unknown}: the plan follows from {basis}"])
 
 
 def _foreseen(request: Request, engine: Engine) -> tuple[str, ...]:

@@ -107,6 +107,7 @@ class Result:
     after: dict[str, Any]
     network_policy: str = "unknown"
     refused: list[str] = field(default_factory=list)
+    warnings: list[str] = field(default_factory=list)
 
     @property
     def changed(self) -> bool:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -59,6 +60,8 @@ class ClusterAccess:
 
     def _has_nodes(self) -> bool:
         podman = shutil.which("podman")
+        if podman and os.geteuid() != 0:  # only root can ask it, so there may be some
+            return True
         return bool(podman and Engine(podman, _podman.environment(build_cache.cache_dir())).nodes(self.backend.cluster))
 
     @cached_property

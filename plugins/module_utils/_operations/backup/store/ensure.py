@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import FOLDER, NAME, Bucket, Folder, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import access, bucket, folder, identity, keys, object_storage, store
@@ -148,11 +149,15 @@ def ensure(given: Given, history: str, new_store: bool, check_mode: bool, progre
     people, wrapped = _wrap(made, planned, check_mode)
     made, began = _history(made, planned.memory, history, check_mode)
     changes += [*wrapped, *began]
+    unseen = []
     if isinstance(settings.store, Folder) and store.cluster(given):
-        changes += _mount(made, settings.store, check_mode)
+        if podman.is_hidden(check_mode):
+            unseen.append(f"only root can see whether the nodes have mounted {settings.store.path}")
+        else:
+            changes += _mount(made, settings.store, check_mode)
     if settings.velero and not settings.velero.bucket.credentials and identity.ensure_for_velero(given, settings.velero.bucket, check_mode, progress):
         changes.append("give Velero an identity in AWS")  # before its chart, because a pod gets it only at its start
-    warnings = [*planned.warnings, *_left_behind(planned, made, people)]
+    warnings = [*planned.warnings, *_left_behind(planned, made, people), *unseen]
     objectives = {name: int(span.total_seconds()) for name, span in vars(settings.objectives).items()}
     return Result(made.location, made.history, sorted(people), int(settings.keep.total_seconds()), objectives, changes, warnings)
 
