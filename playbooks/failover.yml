@@ -58,6 +58,7 @@
 - name: Finish the failover
   hosts: all
   gather_facts: false
+  vars_files: [vars.yml]
   tasks:
     - name: Choose the host that acts
       ansible.builtin.import_tasks: tasks/one_host.yml
