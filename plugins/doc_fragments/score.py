@@ -71,7 +71,8 @@ options:
         type: dict
         version_added: 0.1.0
   project_dir:
-    description: Base directory for relative O(services[].source) paths. A source that is not there counts from the role or the playbook.
+    description: Base directory for relative O(services[].source) paths. A source that is not there
+      counts from the role or the playbook.
     type: path
     default: .
   namespace:

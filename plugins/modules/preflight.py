@@ -56,7 +56,8 @@ options:
     type: dict
     default: {}
   root:
-    description: Whether the user must be root. In check mode, another user gets warnings about this machine instead of findings.
+    description: Whether the user must be root. In check mode, another user gets warnings about this
+      machine instead of findings.
     type: bool
     default: false
   programs:
@@ -175,7 +176,8 @@ options:
         type: bool
         required: true
       value:
-        description: Its value. For V(promotion_from), a dictionary that also has the services and the access to the registry.
+        description: Its value. For V(promotion_from), a dictionary that also has the services and the
+          access to the registry.
         type: raw
       file:
         description: The key's file, the policy, or the folder in which the paths of the value begin.

@@ -209,7 +209,11 @@ def whole_playbook(fleet: Fleet, hosts: dict[str, Any]) -> tuple[int, str, dict[
 
 def test_the_playbook_needs_neither_localhost_nor_its_first_server(fleet: Fleet) -> None:
     files = {"certificates_host_files": ["$TLS/web2/*"]}
-    elsewhere = {"ansible_python_interpreter": "/nowhere/python3", "ansible_become": True, "ansible_become_user": "nobody"}
+    elsewhere = {
+        "ansible_python_interpreter": "/nowhere/python3",
+        "ansible_become": True,
+        "ansible_become_user": "nobody",
+    }
     hosts = {
         "dark": fleet.server.host(ansible_port=fleet.closed, **elsewhere, **files),
         "web2": fleet.server.host(**files),
@@ -236,7 +240,10 @@ def test_a_failed_become_names_its_cause(fleet: Fleet) -> None:
         (fleet.folder / name).chmod(0o755)
     causes["lacking"] = "lacking: not found"
     hosts = {
-        f"{name}-{pipelining}": fleet.server.host(ansible_become_exe=f"{fleet.folder}/{name}", ansible_pipelining=pipelining)
+        f"{name}-{pipelining}": fleet.server.host(
+            ansible_become_exe=f"{fleet.folder}/{name}",
+            ansible_pipelining=pipelining,
+        )
         for name in causes
         for pipelining in (True, False)
     }

@@ -107,7 +107,7 @@ def test_a_check_of_a_new_project_needs_neither_root_nor_keys(project: Path) -> 
     assert "slipway_backups.recipients is empty" in " ".join(done.stdout.split())
 
 
-def test_a_check_of_the_embedded_cluster_needs_no_root_and_names_what_it_cannot_see(project: Path, tmp_path: Path) -> None:
+def test_a_check_of_the_embedded_cluster_needs_no_root(project: Path, tmp_path: Path) -> None:
     def check(*more: str) -> tuple[int, str]:
         own = {"HOME": str(tmp_path / "home"), "PATH": "/usr/bin:/bin", "XDG_CACHE_HOME": "", "XDG_DATA_HOME": ""}
         own["SLIPWAY_OUTPUT"] = "short"
@@ -138,7 +138,14 @@ def test_a_check_of_the_embedded_cluster_needs_no_root_and_names_what_it_cannot_
 def test_missing_packages_hide_no_other_finding(project: Path, tmp_path: Path, packages: list[str]) -> None:
     (tmp_path / "sitecustomize.py").write_text(f"import sys\nsys.modules.update(dict.fromkeys({packages}))\n")
     extra = {"promotion_signer": SIGNER, "eks_zones": ["eu-central-1a"]}
-    done = ansible_playbook("site.yml", "-i", "prod", folder=project, extra=extra, environ={"PYTHONPATH": str(tmp_path)})
+    done = ansible_playbook(
+        "site.yml",
+        "-i",
+        "prod",
+        folder=project,
+        extra=extra,
+        environ={"PYTHONPATH": str(tmp_path)},
+    )
     said = " ".join(done.stdout.split())
     missing, *_ = re.findall(r"these Python packages are missing: (.*?); install with: pip install", said) or [said]
     assert set(missing.split(", ")) == set(packages) - {"botocore"}
@@ -166,7 +173,14 @@ def test_a_promotion_hears_of_its_key_with_all_else(project: Path, given: dict[s
 
 @pytest.mark.parametrize(
     "source",
-    ["https://registry.test", "registry.test/", "registry.test/Stage", "registry.test/a:1", "stage", "1234.dkr.ecr.eu-west-1.amazonaws.com"],
+    [
+        "https://registry.test",
+        "registry.test/",
+        "registry.test/Stage",
+        "registry.test/a:1",
+        "stage",
+        "1234.dkr.ecr.eu-west-1.amazonaws.com",
+    ],
 )
 def test_a_malformed_source_stops_only_a_promotion(account: simulated.Aws, tmp_path: Path, source: str) -> None:
     findings, warnings = checked(tmp_path, promotion_from=source)

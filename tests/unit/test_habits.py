@@ -192,7 +192,14 @@ def test_a_source_counts_from_its_project_and_else_from_the_playbook(tmp_path):
         (tmp_path / folder / "score.yaml").write_text(SCORE % name)
     sources = [({}, "shop", "beside"), ({"project_dir": "project"}, "till", "inside")]
     tasks = [
-        {"slipway.platform.score_info": {"services": [{"source": source, "name": name}], "namespace": "shop", **project}} for project, source, name in sources
+        {
+            "slipway.platform.score_info": {
+                "services": [{"source": source, "name": name}],
+                "namespace": "shop",
+                **project,
+            }
+        }
+        for project, source, name in sources
     ]
     done = play(tmp_path, tasks)
     assert done.returncode == 0, done.stdout

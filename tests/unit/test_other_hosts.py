@@ -41,7 +41,8 @@ def test_every_play_for_all_hosts_begins_with_the_choice():
 
 def test_every_play_that_chooses_a_host_stays_on_the_controller():
     plays = [play for path in CHECKOUT.glob("playbooks/*.yml") if path.name != "vars.yml" for play in load_yaml(path)]
-    on_servers = [play["name"] for play in plays if play.get("hosts") == "all" and "vars.yml" not in play.get("vars_files", ())]
+    for_all = [play for play in plays if play.get("hosts") == "all"]
+    on_servers = [play["name"] for play in for_all if "vars.yml" not in play.get("vars_files", ())]
     assert on_servers == ["Read the certificates of servers"]
 
 

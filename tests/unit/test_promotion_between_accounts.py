@@ -213,7 +213,15 @@ def first_check(accounts: Accounts, source: str, stage: str, **more: Any) -> tup
     """Return the findings and the warnings about promotion_from. The inventory of stage names its registry."""
     variables = accounts.folder / "stage/group_vars/all.yml"
     variables.parent.mkdir(parents=True, exist_ok=True)
-    variables.write_text(json.dumps({"registry_provider": "ecr", "aws_account_id": STAGE, "aws_region": "eu-central-1"}))
+    variables.write_text(
+        json.dumps(
+            {
+                "registry_provider": "ecr",
+                "aws_account_id": STAGE,
+                "aws_region": "eu-central-1",
+            }
+        )
+    )
     given = {"promotion_from": source, "promotion_ca_file": str(accounts.ca_file), "slipway_stage": stage, **more}
     given |= {"promotion_policy": str(accounts.folder / "policy.yml"), "inventory_dir": str(accounts.folder / "prod")}
     prod = Environment("prod", slipway_state_dir=str(accounts.folder / "state"), **given)
