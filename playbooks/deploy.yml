@@ -36,7 +36,7 @@
           loop_control: {loop_var: __slipway_stage_step}
           vars:
             __steps:
-              - late_observability.yml: "{{ __slipway_observes_last | default(false) }}"
+              - late_observability.yml: "{{ slipway.has_step.late_observability }}"
               - unused.yml: "{{ __release | default({}) is changed }}"
               - "{{ slipway.steps.backup }}"
           tags: always

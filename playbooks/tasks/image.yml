@@ -10,7 +10,7 @@
     image_services: "{{ slipway.builds }}"
     image_tagged: "{{ slipway.tagged }}"
     image_lock_file: "{{ slipway.images_lock }}"
-    image_refresh: "{{ (refresh | default('')).split(',') | map('trim') | select | list }}"
+    image_refresh: "{{ slipway.run.refresh }}"
     image_project_dir: "{{ slipway_project_dir }}"
     image_record_dir: "{{ slipway_state_dir }}/images"
     image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"

@@ -16,7 +16,7 @@
       - rebuild/records.yml: "{{ slipway.opening.rebuilds }}"
       # Before the roles with data, whose pods may wait for the store's mount.
       - backup_store.yml: "{{ slipway.backups | length > 0 }}"
-      - openshift.yml: "{{ ingress_provider == 'openshift' }}"
+      - openshift.yml: "{{ slipway.has_step.openshift }}"
       - mesh_first.yml: "{{ slipway.has_step.mesh_first }}"
       - "{{ slipway.steps.gateway_and_postgres }}"
       - "{{ slipway.steps.servers }}"

@@ -15,7 +15,7 @@
   vars:
     __ingress_steps:
       - refuse.yml: "{{ __ingress_mistakes | length > 0 }}"
-      - definitions.yml: "{{ __ingress_runs and ingress_gateway_api and __ingress_crd_dir is not directory }}"
+      - definitions.yml: "{{ __ingress_lacks_definitions }}"
       # OpenShift's router is part of the cluster, and a team's own gateway is never removed.
       - "{{ [ingress_provider ~ '.yml'] if ingress_state == 'present' and ingress_provider != 'openshift' else [] }}"
       - absent.yml: "{{ ingress_state != 'present' and ingress_provider != 'existing' }}"

@@ -8,5 +8,5 @@
     __ingress_waits: false
     __ingress_steps:
       - refuse.yml: "{{ __ingress_mistakes | length > 0 }}"
-      - definitions.yml: "{{ ingress_gateway_api and __ingress_crd_dir is not directory }}"
+      - definitions.yml: "{{ __ingress_lacks_definitions }}"
       - local.yml

@@ -1,5 +1,6 @@
 ---
 __ingress_waits: true
+__ingress_lacks_definitions: "{{ __ingress_runs and ingress_gateway_api and __ingress_crd_dir is not directory }}"
 __ingress_runs: "{{ ingress_provider == 'local' and ingress_state == 'present' }}"
 __ingress_mistakes: "{{ __ingress_checks | rejectattr('that') }}"
 __ingress_checks:

@@ -24,6 +24,12 @@ _FILES = {
 }
 
 
+def _files(settings: Settings) -> dict[str, Any]:
+    used = [names for (kind, provider), names in _FILES.items() if getattr(settings, kind) == provider]
+    files = {name: getattr(settings, name) for names in used for name in names}
+    return files | ({"ingress_gateway.ca_file": settings.gateway_ca_file} if settings.gateway_ca_file else {})
+
+
 def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
     """Return the options of ``preflight`` for the machine. Sizes are in GiB."""
     here = run.on_this_machine(settings)
@@ -31,8 +37,6 @@ def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, 
     embedded = here and settings.runs_cluster and not run.lacks_state(settings)
     home = Path(environ.get("HOME") or "/")
     caches, data = (Path(environ.get(name) or home / below) for name, below in (("XDG_CACHE_HOME", ".cache"), ("XDG_DATA_HOME", ".local/share")))
-    files = {name: getattr(settings, name) for (kind, provider), names in _FILES.items() if getattr(settings, kind) == provider for name in names}
-    files |= {"ingress_gateway.ca_file": settings.gateway_ca_file} if settings.gateway_ca_file else {}
     return {
         "root": here,
         "lock": f"/run/slipway/{settings.local_name}.lock" if here else None,
@@ -42,7 +46,7 @@ def needs(settings: Settings, results: Results, run: Run, environ: Mapping[str, 
         "disk": {str(caches): 6, str(data): 4} if embedded else {},
         "memory": 4 if embedded and "kind" not in results else 0,
         "nodes": ("existing" if "kind" in results else "new") if embedded and "kind" in run.roles else "",
-        "files": files | charts.files(settings),
+        "files": _files(settings) | charts.files(settings),
     }
 
 

@@ -58,6 +58,7 @@ class Switches:
     failover: bool = False
     offline: bool = False
     migrate_again: Sequence[str] = ()
+    refresh: Sequence[str] = ()
     has_lease: bool = False
     observes_last: bool = False  # provisioning has left observability for the end of the run
     in_site: bool = False  # site.yml runs all three stages
@@ -78,6 +79,7 @@ class Switches:
             failover=is_set("__failover"),
             offline=is_on(value("slipway_offline")),
             migrate_again=_names(value("migrate_again")),
+            refresh=_names(value("refresh")),
             has_lease=bool(lease.get("held")),
             observes_last=is_on(value("__slipway_observes_last")),
         )

@@ -65,6 +65,8 @@ def single(environment: Environment, run: Run, features: Mapping[str, Any]) -> d
     has_backup_image = bool(results.of("backup").get("image"))
     return {
         "image": not kept["all"] or bool(environment.tagged),
+        "late_observability": run.switches.observes_last,
+        "openshift": environment.settings.ingress_provider == "openshift",
         "bypassed": run.switches.checkout and run.switches.deploys,
         "observability_cluster": not is_embedded and environment.observed,
         "observability_stack": bool(features["stack"]["checked_first"]) and not rebuilds,

@@ -63,9 +63,7 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "telemetry": _telemetry(environment, run),
         "backups": _backups(environment, run.key or environ.get("SLIPWAY_BACKUP_KEY_FILE", "")),
         "standby_region": settings.standby_region,
-        "steps": steps.view(environment, run, backups.saves_files(environment)),
-        "has_step": steps.single(environment, run, features),
-        "order": order.view(environment, run),
+        **_course(environment, run, features),
         "aws": {"region": settings.aws_region, "profile": settings.aws_profile},
         "tags": environment.tags,
         "registry_tags": environment.registry_tags,
@@ -79,6 +77,14 @@ def view(environment: Environment, run: Run, environ: Mapping[str, str], command
         "closing": closing.closing(environment, command, cli_prefix),
         "cli_prefix": cli_prefix,
         "run": _run(environment, run, environ),
+    }
+
+
+def _course(environment: Environment, run: Run, features: Mapping[str, Any]) -> dict[str, Any]:
+    return {
+        "steps": steps.view(environment, run, backups.saves_files(environment)),
+        "has_step": steps.single(environment, run, features),
+        "order": order.view(environment, run),
     }
 
 
@@ -116,6 +122,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "needs_lease": run.needs_lease(settings),
         "must_save": run.must_save(environment),
         "asleep": sleep.meeting(run),
+        "refresh": list(run.switches.refresh),
         "migrate_again": list(run.switches.migrate_again),
         "purpose": state_backend.purpose(run),
         "observes_last": run.observes_last(environment),
