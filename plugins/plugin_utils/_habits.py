@@ -168,6 +168,8 @@ class _Files:
             return self.within(option["options"], value, f"{name}.")
         if isinstance(value, Mapping):  # the content of a kubeconfig
             return value
+        if name.endswith("kubeconfig") and os.pathsep in value and not os.path.lexists(value):
+            return os.pathsep.join(self.located(part) if part else "" for part in value.split(os.pathsep))
         is_in_project = name == _FIRST_IN_PROJECT and os.path.lexists(Path(self._project, value))
         path = value if is_in_project or name in _NOT_FROM_THE_PLAYBOOK else self.located(value)
         is_only_read = name == "src" or (name.endswith(_ONLY_READ) and not name.startswith(_KEPT))
@@ -193,7 +195,11 @@ class _Files:
             advice = "give its password with --vault-password-file or --ask-vault-pass"
             raise InvalidInput(f"{name}: {path} is encrypted by ansible-vault: {advice}") from None
         self._stack.callback(self._loader.cleanup_tmp_file, copy)
-        return copy
+        # A signer is named after its key's file.
+        folder = self._stack.enter_context(tempfile.TemporaryDirectory(dir=Path(copy).parent))
+        same_name = Path(folder, Path(path).name)
+        same_name.hardlink_to(copy)
+        return str(same_name)
 
     def written(self, content: Mapping[str, Any]) -> str:
         folder = constants.DEFAULT_LOCAL_TMP  # type: ignore[attr-defined]

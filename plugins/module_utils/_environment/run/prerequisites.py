@@ -30,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import keys
 
 # The accounts of the shipped inventories. AWS uses them in its documentation, but they may belong to somebody.
+_PUBLIC = b"-----BEGIN PUBLIC KEY-----"
 _EXAMPLE_ACCOUNTS = {"111122223333", "444455556666"}
 _EXAMPLE_OF_BACKUPS = "777788889999"
 _EXAMPLE_DOMAIN = "example.com"
@@ -222,6 +223,15 @@ def _signer(signer: Prerequisite, account: Account) -> Iterator[Problem]:
     elif signer.file and (trouble := unreadable(Path(signer.file))):
         advice = "correct key_file, or create the key"
         yield Problem(f"{signer.variable}: the key {signer.file} can't be read ({trouble}): {advice}")
+    elif signer.file and _is_public(Path(signer.file)):
+        yield Problem(f"{signer.variable}: {signer.file} is a public key: write its private key as key_file")
+
+
+def _is_public(key_file: Path) -> bool:
+    if not key_file.expanduser().is_file():  # a pipe must stay unread
+        return False
+    with key_file.expanduser().open("rb") as file:
+        return file.read(len(_PUBLIC)) == _PUBLIC
 
 
 def _policy(given: Prerequisite, _account: Account) -> Iterator[Problem]:

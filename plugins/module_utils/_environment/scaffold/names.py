@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.state.resu
 
 _LONGEST = 40
 """Leaves room for what follows the name, such as ``-stage`` in a namespace, which has at most 63 characters."""
-_NAME = re.compile(rf"[a-z](?:[a-z0-9-]{{0,{_LONGEST - 2}}}[a-z0-9])?")
+_NAME = re.compile(rf"[a-z][a-z0-9-]{{0,{_LONGEST - 2}}}[a-z0-9]")
 _OF_KUBERNETES = ("default", "kube-system", "kube-public", "kube-node-lease")
 _OF_YAML = ("y", "n", "yes", "no", "on", "off", "true", "false", "null")
 _OF_PAGES = "observe"  # the host of the pages of metrics and logs
@@ -25,9 +25,7 @@ def check(name: str, given: bool) -> str:
     taken = {*_OF_KUBERNETES, *_OF_YAML, _OF_PAGES, *Environment(Settings(), Results({})).namespaces.values()}
     if _NAME.fullmatch(name) and name not in taken:
         return name
-    reason = (
-        "the cluster already uses it" if name in taken else f"write lower-case letters, digits and -, beginning with a letter, {_LONGEST} characters at most"
-    )
+    reason = "the cluster already uses it" if name in taken else f"write lower-case letters, digits and -, beginning with a letter, 2 to {_LONGEST} characters"
     reason = "YAML does not read it as a text" if name in _OF_YAML else reason
     source = "service is" if given else "the first service would get the folder's name,"
     remedy = f"-e service={suggestion(name, taken)}"
@@ -37,6 +35,6 @@ def check(name: str, given: bool) -> str:
 def suggestion(name: str, taken: set[str]) -> str:
     """Return the usable name that is most like the given one."""
     plain = re.sub(r"[^a-z0-9]+", "-", name.lower()).strip("-")
-    if not plain or plain[0].isdigit() or plain in taken:
+    if len(plain) < 2 or plain[0].isdigit() or plain in taken:
         plain = f"my-{plain or 'service'}"
     return plain[:_LONGEST].rstrip("-")
