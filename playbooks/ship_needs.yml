@@ -10,6 +10,10 @@
     - name: Begin the stage
       ansible.builtin.import_tasks: tasks/begin.yml
 
+    - name: Take the neighbours of a single service as they run
+      ansible.builtin.import_tasks: tasks/serving.yml
+      when: deploy_service is defined
+
     - name: Read the services
       ansible.builtin.import_tasks: tasks/score.yml
 

@@ -6,10 +6,5 @@
     __ledger_optional: "{{ not slipway.opening.needs_ledger }}"
   when: slipway.opening.needs_ledger or (slipway.opening.shares_ledger and __promotion.ledger is file)
 
-- name: Find the promoted services that this run keeps
-  slipway.platform.serving_info:
-    store: "{{ slipway.store }}"
-    scope: "{{ __slipway_scope }}"
-    services: "{{ slipway_services }}"
-  register: __slipway_serving
-  when: slipway.opening.keeps_promoted
+- name: Choose the description of each service
+  ansible.builtin.import_tasks: serving.yml

@@ -52,8 +52,9 @@ options:
         description:
           - In an environment that has received a promotion, V(keep) keeps the services as they run, and V(checkout) takes them from the checkout.
           - V(promote) replaces those of O(scope.promotion). V(render) writes what runs.
+          - V(foresee) takes O(scope.only) from the checkout in any environment, to check its needs.
         type: str
-        choices: [keep, checkout, promote, render]
+        choices: [keep, checkout, promote, render, foresee]
         default: keep
       promotion:
         description:

@@ -78,7 +78,7 @@ class LookupModule(EnvironmentLookup):
             "statements": lambda: promotion().statements(),
             "checks": lambda: verification.options(settings.environment, dict.fromkeys(given["services"], given["checks"])),
             "verdicts": lambda: verification.statements(settings.environment, given["verdicts"]),
-            "ship_secrets": lambda: ship_needs.secrets(settings.environment, str(value("service") or "")),
+            "ship_secrets": lambda: ship_needs.secrets(settings.environment, str(value("deploy_service") or "")),
             "ship_needs": lambda: ship_needs.answer(settings.environment, value),
             "ending": lambda: promotion().ending(),
         }

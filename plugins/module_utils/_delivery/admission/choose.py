@@ -52,7 +52,7 @@ def choose(state: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chos
         manifests = runnable(state.current.manifests, state.current if state.current.restores else None)
         return Chosen(definitions=list(manifests), warnings=history.doubts([state.current]))
     warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {state.unknown}"] if state.unknown else []
-    if purpose == "keep" and state.scope.get("only") and not state.promoted:
+    if state.scope.get("only") and (purpose == "foresee" or (purpose == "keep" and not state.promoted)):
         return _deploying_one(state, listed, state.scope["only"])
     if purpose != "promote" and not state.promoted:
         return Chosen(warnings=warnings if purpose == "render" else [])

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -81,10 +81,21 @@ def _differing_in(top: Path, commit: str, paths: Collection[Path]) -> Iterator[P
     wanted = ["--", *(f":(literal){path.relative_to(top)}" for path in (*own, *read))]
     changed = git.names(top, *_DIFF, commit, *wanted)
     untracked = git.names(top, "ls-files", "-z", "--others", "--exclude-standard", *wanted)
-    yield from (top / name for name in (*changed, *untracked))
+    yield from (top / name for name in (*changed, *untracked, *_overlooked(top, commit, wanted)))
     for folder in (folder for folder in read if (folder / ".git").exists()):
         parts = [folder if folder.is_relative_to(path) else path for path in inside]
         yield from _differing_in(folder, "HEAD", parts)
+
+
+def _overlooked(top: Path, commit: str, wanted: Sequence[str]) -> Iterator[str]:
+    """Yield the changed files that git diff skips for their mark: assume-unchanged or skip-worktree."""
+    for entry in git.names(top, "ls-files", "-z", "-v", *wanted):
+        mark, _, name = entry.partition(" ")
+        is_marked = mark.islower() or mark == "S"
+        if is_marked and (top / name).is_file() and not (top / name).is_symlink():
+            committed = git.run(top, "ls-tree", commit, "--", f":(literal){name}").split()
+            if git.run(top, "hash-object", "--", name).strip() not in committed:
+                yield name
 
 
 def _submodules(top: Path) -> list[Path]:

@@ -41,6 +41,7 @@ class Needs:
     unlocked_images: Sequence[str] = ()
     has_signer: bool = True
     missing_key: str = ""
+    missing_public_keys: Sequence[str] = ()
     outputs: Sequence[str] = ()
     is_known: bool = True
 
@@ -57,6 +58,9 @@ def of_needs(route: Route, environment: str, needs: Needs) -> Iterator[Obstacle]
     if needs.unlocked_images:
         cause = f"{needs.lock} has no digest for {summary.some(needs.unlocked_images)}."
         yield Obstacle("", cause, [f"Run ./slipway {route.first.name} deploy, and commit that file."])
+    if needs.missing_public_keys and environment != route.first.name:
+        cause = f"The policy of {environment} names public keys that do not exist: {summary.some(needs.missing_public_keys)}."
+        yield Obstacle(environment, cause, [f"Get them from their owners, or create one: ./slipway {environment} key NAME"])
     unlisted = [name for name in route.services if needs.services is not None and name not in needs.services]
     if unlisted:
         cause = f"{environment} lacks {summary.some(unlisted)}, which {route.last.name} gets only through it."

@@ -19,6 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing i
 
 PASSWORD = "SLIPWAY_KEY_PASSWORD"
 
+_PURPOSES = {"promote": "promote", "render": "render", "ship_needs": "foresee"}
+
 
 @dataclass(frozen=True)
 class PromotionSettings:
@@ -133,7 +135,7 @@ class PromotionSettings:
             "tree": self._first("__tree", otherwise=environment.tree).get("path"),
             "pulls": bool(environment.tree),
             "rejections": self.rejections(),
-            "purpose": run.stage if run.stage in ("promote", "render") else kept,
+            "purpose": _PURPOSES.get(run.stage, kept),
             "promotion": promotion,
             "tag": self._first("tag", otherwise="") if tags else "",
             "only": self._first("deploy_service", otherwise=""),

@@ -151,8 +151,13 @@ def _policy(session: EnvironmentSession) -> policy.Policy | None:
 
 def is_followed(last: EnvironmentSession) -> bool:
     """Tell whether another environment receives promotions from this one."""
-    for path in last.project.glob(f"inventories/*/{policy.FILE_NAME}"):
-        with suppress(InvalidInput):
-            if policy.load(path, keys=False).upstream_name == last.inventory.name:
-                return True
+    name = last.inventory.name
+    for path in sorted(last.project.glob(f"inventories/*/{policy.FILE_NAME}")):
+        try:
+            upstream_name = policy.load(path, keys=False).upstream_name
+        except InvalidInput as error:
+            doubt = f"it is unknown whether {path.parent.name} follows {name}, which then gets only a candidate"
+            raise InvalidInput(f"{doubt}: {error.message}") from None
+        if upstream_name == name:
+            return True
     return False

@@ -12,9 +12,11 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import lockfile
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship import environments
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Runner
 
 
@@ -29,7 +31,9 @@ def _of(runner: Runner, environment: str, service: str) -> Needs:
     needs = Needs()
     with suppress(SlipwayError):
         needs = Needs(services=session.note.services)
-    handover = runner.ask(environment, "ship_needs", {"service": service} if service else {}).handover
+    with suppress(SlipwayError, OSError):  # an environment may have no policy
+        needs = replace(needs, missing_public_keys=policy.missing_keys(environments.policy_file(session)))
+    handover = runner.ask(environment, "ship_needs", {"deploy_service": service} if service else {}).handover
     if handover.failed_module == "score_info":
         return replace(needs, mistakes="\n".join(handover.failure))
     if not (answer := handover.statistics.get("slipway_needs")):

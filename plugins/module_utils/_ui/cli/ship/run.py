@@ -31,6 +31,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.disp
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.first_check import Checked, FirstCheck
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.options import Options
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.ship.runner import Ran, Runner
+from ansible_collections.slipway.platform.plugins.module_utils._ui.report import fit
 
 PERSON, TIME = 2, os.EX_TEMPFAIL
 """The exit statuses if a person must act, and if only time must pass."""
@@ -99,7 +100,7 @@ class Shipment:
             self._end(PERSON, checked.missing_key.cause, *checked.missing_key.advice)
         final = self.route.hops[-1]
         arrived = f"{final.target.name} has {final.tag} (took {duration(self._now() - began)})."
-        self._end(0, *self._closing, arrived, f"Next: ./slipway {final.target.name} status")
+        self._end(0, *fit.lines(self._closing, glance.WIDTH), arrived, f"Next: ./slipway {final.target.name} status")
 
     # -- before the first step
 

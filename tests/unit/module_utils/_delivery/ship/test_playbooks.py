@@ -161,6 +161,7 @@ def test_a_neighbour_that_lacks_a_secret_does_not_stop_a_single_service(project)
     for name in (DEV, STAGE, PROD):
         project.write(f"inventories/{name}/host_vars/localhost.yml", json.dumps({"slipway_services": services}))
     project.commit()
+    project.write("mail/score.yaml", "apiVersion: [unfinished")
     shown = project.run("ship", "v1.0.0", "--service", "shop", ends=0, environment=STAGE)
     assert steps(shown) == [(STAGE, "done")], shown
     assert "mail" not in "".join(project.clusters[STAGE].stored())
@@ -170,13 +171,19 @@ def test_one_list_names_what_the_environments_lack_and_a_plain_promotion_names_w
     secret = {"resources": {"keys": {"type": "secret", "class": "own"}}}
     sidecar = {"containers": WORKER | {"proxy": {"image": "docker.io/library/nginx:1.27"}}}
     project.write("shop/score.yaml", yaml.safe_dump(SCORE | secret | sidecar))
+    (project.shared.folder / "ada.pub").rename(project.shared.folder / "away")
+    subprocess.run(["git", "-C", project.folder, "update-index", "--assume-unchanged", "shop/score.yaml"], check=True)
     shown = project.run("ship", "v1.0.0", ends=2)
+    (project.shared.folder / "away").rename(project.shared.folder / "ada.pub")
     causes = ["images.lock.yml has no digest for docker.io/library/nginx:1.27", "differ from it: shop/score.yaml"]
     causes += [f"./slipway {name} secret set" for name in (STAGE, PROD)]
+    causes += [f"policy of {name} names public keys that do not exist: ada" for name in (STAGE, PROD)]
     assert [cause for cause in causes if cause not in shown] == [], shown
     assert "==>" not in shown
 
     project.write("shop/score.yaml", yaml.safe_dump(SCORE))
+    project.write(f"inventories/{PROD}/policy.yml", "gates: [unfinished")
+    assert f"unknown whether {PROD} follows {STAGE}" in project.run("ship", "v1.0.0", ends=2, environment=STAGE)
     project.write(f"inventories/{STAGE}/group_vars/more.yml", "release_timeout: 100\n")
     candidate = ["v1.0.0-rc.1", "--candidate", f"commit-{project.hash[:12]}"]
     shown = project.run("promote", *candidate, ends=0, environment=STAGE)
