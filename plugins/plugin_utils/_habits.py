@@ -168,6 +168,9 @@ class _Files:
             return self.within(option["options"], value, f"{name}.")
         if isinstance(value, Mapping):  # the content of a kubeconfig
             return value
+        return self._path(value, name)
+
+    def _path(self, value: str, name: str) -> str:
         if name.endswith("kubeconfig") and os.pathsep in value and not os.path.lexists(value):
             return os.pathsep.join(self.located(part) if part else "" for part in value.split(os.pathsep))
         is_in_project = name == _FIRST_IN_PROJECT and os.path.lexists(Path(self._project, value))
