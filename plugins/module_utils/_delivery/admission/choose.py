@@ -52,7 +52,7 @@ def choose(state: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chos
         manifests = runnable(state.current.manifests, state.current if state.current.restores else None)
         return Chosen(definitions=list(manifests), warnings=history.doubts([state.current]))
     warnings = [f"the cluster gives no answer, so what runs is unknown; the records on this machine count instead: {state.unknown}"] if state.unknown else []
-    if state.scope.get("only") and (purpose == "foresee" or (purpose == "keep" and not state.promoted)):
+    if _takes_one_service(state):
         return _deploying_one(state, listed, state.scope["only"])
     if purpose != "promote" and not state.promoted:
         return Chosen(warnings=warnings if purpose == "render" else [])
@@ -68,6 +68,16 @@ def choose(state: ReleaseState, listed: Sequence[Listed], now: datetime) -> Chos
 def as_released(state: ReleaseState, listed: Sequence[Listed]) -> Chosen:
     """Keep every service as it was released, also in an environment without promotions."""
     return replace(_keeping(state, listed, state.served([each.name for each in listed]), True, []), notes=[])
+
+
+def _takes_one_service(state: ReleaseState) -> bool:
+    """A deploy takes nothing from the checkout where promotions arrive."""
+    if not state.scope.get("only"):
+        return False
+    purpose: str = state.scope["purpose"]
+    if purpose == "keep":
+        return not state.promoted
+    return purpose == "foresee"
 
 
 def _deploying_one(state: ReleaseState, listed: Sequence[Listed], name: str) -> Chosen:

@@ -146,8 +146,10 @@ def _indented(rows: Sequence[Sequence[str]]) -> list[str]:
 def heading(saved: Saved) -> str:
     planned = saved.plan
     # An image names the last commit that changed it. The settings may come from a later one.
-    hashes = [commit[:12] for commit in saved.commits or [saved.commit or ""]]
-    shipped = f" for commit {' and '.join(hashes)}" if saved.commit else ""
+    shipped = ""
+    if saved.commit:
+        real_commits = saved.commits or [saved.commit]
+        shipped = " for commit " + " and ".join(commit[:12] for commit in real_commits)
     origin = f" from {planned.upstream}" if planned.upstream else ""
     kind = "Rollback in" if all(change.rollback for change in planned.changes) else f"Promotion{origin} to"
     return f"{kind} {planned.environment}, requested by {planned.requester}{shipped}:"

@@ -247,7 +247,10 @@ class Environment:
     def builds(self) -> list[Mapping[str, Any]]:
         """The services that a run of site.yml builds."""
         kept = self.kept
-        return [] if kept["all"] else [build for build in self.score.get("builds") or () if build["name"] not in kept["images"]]
+        if kept["all"]:
+            return []
+        described = self.score.get("builds") or ()
+        return [build for build in described if build["name"] not in kept["images"]]
 
     @property
     def checkout(self) -> dict[str, Any]:

@@ -171,7 +171,7 @@ def _source(given: Prerequisite, account: Account) -> Iterator[Problem]:
     contradiction = _contradiction(host, sources.upstream(source, Path(given.file or "")))
     is_needed = given.used and not source.may_be_copied
     answer = sources.Answer()
-    if account.is_reached and (is_needed or contradiction or (account.meant.cluster and account.lacks_cluster)):
+    if _is_worth_asking(account, has_reason=is_needed or bool(contradiction)):
         try:
             answer = sources.ask(source)
         except SlipwayError as error:
@@ -182,6 +182,15 @@ def _source(given: Prerequisite, account: Account) -> Iterator[Problem]:
         grant = f"; if it is right, add {account.id} to registry_pull_accounts of the environment that owns it"
         advice = grant if owner not in ("", account.id) else ""
         yield Problem(f"promotion_from can't be read: {answer.refusal}{advice}", not source.may_be_copied)
+
+
+def _is_worth_asking(account: Account, has_reason: bool) -> bool:
+    """Look for the cluster last, since that takes a request."""
+    if not account.is_reached:
+        return False
+    if has_reason:
+        return True
+    return bool(account.meant.cluster) and account.lacks_cluster
 
 
 def _contradiction(host: str, upstream: sources.Upstream | None) -> str:

@@ -65,7 +65,8 @@ def _by_the_record(request: Request) -> Result:
     seen = observe(request, None)
     if seen.record is not None:
         seen = replace(seen, nodes=dict.fromkeys(request.cluster.node_names, "running"), network=True)
-    result = _result(request, seen, plan(request, seen), (), [], 0.0, False)
+    decided = plan(request, seen)
+    result = _result(request, seen, decided, wrong=(), items=[], seconds=0.0, kept_network=False)
     basis = "the record of the last run" if seen.record is not None else "the lack of a record of an earlier run"
     unknown = f"only root can see the nodes of {request.cluster.name}, so their state is unknown"
     return replace(result, warnings=[f"{unknown}: the plan follows from {basis}"])
