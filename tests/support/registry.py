@@ -332,7 +332,7 @@ class _Handler(BaseHTTPRequestHandler):
             return
         found = []
         for (name, digest), (media_type, data) in self.fake.manifests.items():
-            value = json.loads(data)
+            value = json.loads(data) if target.encode() in data else {}
             if name == repository and value.get("subject", {}).get("digest") == target and digest not in self.fake.unlisted:
                 found.append({"mediaType": media_type, "digest": digest, "size": len(data), "artifactType": value.get("artifactType", "")})
         self.answer(200, json.dumps({"schemaVersion": 2, "mediaType": INDEX, "manifests": found}).encode(), {"Content-Type": INDEX})

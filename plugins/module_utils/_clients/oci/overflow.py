@@ -8,15 +8,16 @@ subject, and an index under the tag ``sha256-<hex>.more`` lists them. Taking one
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, referrers, refusals, tagging
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, referrers, refusals
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.lists import SharedList
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.referrers import Artifact
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 
 ROUTINE, RECORDS = 30, 45
 """Referrers up to which each kind becomes one. A promotion adds those of its source, and the sum stays below 100."""
@@ -53,7 +54,7 @@ def attach(
             return referring
         try:
             return _list(registry, repository, subject.digest, artifact, place)
-        except Conflict as error:  # some registries let no tag move
+        except Conflict as error:  # the registry lets no tag move, and lists no tags
             if len(listed) >= place.room + _SPARE:
                 cause = f"{repository}@{subject.digest} has {len(listed)} attachments, and their index can't change"
                 step = "let the tags sha256-* move; on ECR, keep them in registry_mutable_tags"
@@ -68,18 +69,24 @@ def attach(
     return _list(registry, repository, subject.digest, artifact, place)
 
 
+def extend(further: SharedList, described: Sequence[Descriptor], outdated: Collection[Digest] = ()) -> None:
+    """Change the overflow. Only Slipway reads it, so a snapshot will do where the shared tag can't move."""
+
+    def is_listed() -> bool:
+        return {entry.digest for entry in described} <= {entry.digest for entry in further.read()}
+
+    try:
+        further.add(described, outdated)
+    except Conflict:
+        if not further.registry.wait_for(is_listed):
+            raise
+
+
 def _list(registry: Registry, repository: str, digest: Digest, artifact: Artifact, place: Place) -> Descriptor:
-    tag, (described, body) = referrers.overflow_tag(digest), referrers.packed(artifact, None)
-    count = len(referrers.in_index(registry.find(repository, tag), registry, repository, digest))
+    further, (described, body) = referrers.further(registry, repository, digest), referrers.packed(artifact, None)
+    count = len(further.read())
     outdated = place.outdated() if count and count % _TIDY_EVERY == 0 else ()
-
-    def added(current: Manifest | None) -> bytes | None:
-        listed = referrers.in_index(current, registry, repository, digest)
-        if described.digest in {each.digest for each in listed}:
-            return None
-        return referrers.index_of([*(each for each in listed if each.digest not in outdated), described])
-
     referrers.upload(registry, repository, artifact)
     registry.put_manifest(repository, str(described.digest), body, names.MANIFEST)
-    tagging.amend(registry, repository, tag, added, names.INDEX)
+    extend(further, [described], outdated)
     return described

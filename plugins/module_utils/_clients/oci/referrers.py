@@ -13,13 +13,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFEST, read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, refusals, tagging
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import lists, names, refusals, tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.client import LAG
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
 
 _EMPTY = b"{}"
 OVERFLOW = ".more"
@@ -50,7 +49,7 @@ def attach(registry: Registry, repository: str, subject: Descriptor, artifact: A
     if response.header("oci-subject"):
         confirm(registry, repository, subject.digest, [described.digest])
     else:
-        list_in_tag(registry, repository, subject.digest, [described])
+        fallback(registry, repository, subject.digest).add([described])
         tagging.wait_until_listed(registry, repository, tag_of(subject.digest))
     registry.wait_for(is_shown)
     return described
@@ -81,14 +80,14 @@ def referrers(registry: Registry, repository: str, digest: Digest, artifact_type
     """List the attachments of a manifest, optionally of one artifact type: its referrers, and its overflow."""
     found = direct(registry, repository, digest)
     if len(found) >= CROWDED:
-        found += in_index(registry.find(repository, overflow_tag(digest)), registry, repository, digest)
+        found += further(registry, repository, digest).read()
     return [d for d in found if artifact_type in ("", d.artifact_type)]
 
 
 def direct(registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
     """List the manifests that have this subject. Use the API, or the fallback tag."""
     found = from_api(registry, repository, digest)
-    return from_tag(registry, repository, digest) if found is None else found
+    return fallback(registry, repository, digest).read() if found is None else found
 
 
 def from_api(registry: Registry, repository: str, digest: Digest) -> list[Descriptor] | None:
@@ -100,40 +99,22 @@ def from_api(registry: Registry, repository: str, digest: Digest) -> list[Descri
     if pages is None:
         return None
     for page in pages:
-        index = _index(page.body)
+        index = lists.parse_index(page.body)
         if index is None:
             return None
-        found += _descriptors(index, registry, repository, digest)
+        found += lists.descriptors(index, registry, repository, digest)
     registry.referrers_api = True
     return found
 
 
-def from_tag(registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
-    """List the referrers in the index under the fallback tag; none if the tag is absent or is the image itself."""
-    return in_index(registry.find(repository, tag_of(digest)), registry, repository, digest)
+def fallback(registry: Registry, repository: str, digest: Digest) -> lists.SharedList:
+    """Return the index of referrers that clients keep for registries without the API."""
+    return lists.SharedList(registry, repository, digest, tag_of(digest), others_delete=True)
 
 
-def in_index(current: Manifest | None, registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
-    # Some registries interpret the tag as the digest and return the image itself.
-    if current is None or current.digest == digest:
-        return []
-    index = _index(current.body)
-    return _descriptors(index, registry, repository, digest) if index is not None else []
-
-
-def list_in_tag(registry: Registry, repository: str, digest: Digest, described: Sequence[Descriptor], absent: bool = False) -> None:
-    """Add descriptors to the index under the fallback tag, for registries that do not do it themselves.
-
-    ``absent``: the tag is known not to exist, so it need not be read first. It is read afterwards in any case.
-    """
-
-    def added(current: Manifest | None) -> bytes | None:
-        listed = in_index(current, registry, repository, digest)
-        known = {one.digest for one in listed}
-        fresh = [d for d in described if d.digest not in known]
-        return index_of([*listed, *fresh]) if fresh else None
-
-    tagging.amend(registry, repository, tag_of(digest), added, names.INDEX, absent)
+def further(registry: Registry, repository: str, digest: Digest) -> lists.SharedList:
+    """Return the index of an image's overflow."""
+    return lists.SharedList(registry, repository, digest, overflow_tag(digest))
 
 
 def tag_of(digest: Digest) -> str:
@@ -142,10 +123,6 @@ def tag_of(digest: Digest) -> str:
 
 def overflow_tag(digest: Digest) -> str:
     return tag_of(digest) + OVERFLOW
-
-
-def index_of(listed: Sequence[Descriptor]) -> bytes:
-    return canonical({"schemaVersion": 2, "mediaType": names.INDEX, "manifests": [d.to_json() for d in listed]})
 
 
 def packed(artifact: Artifact, subject: Descriptor | None) -> tuple[Descriptor, bytes]:
@@ -160,20 +137,3 @@ def packed(artifact: Artifact, subject: Descriptor | None) -> tuple[Descriptor, 
     value |= {"subject": Descriptor(subject.media_type, subject.digest, subject.size).to_json()} if subject else {}
     body = canonical(value | ({"annotations": dict(artifact.annotations)} if artifact.annotations else {}))
     return Descriptor(names.MANIFEST, Digest.of(body), len(body), artifact.annotations, artifact.artifact_type), body
-
-
-def _descriptors(index: Mapping[str, Any], registry: Registry, repository: str, digest: Digest) -> list[Descriptor]:
-    try:
-        return [Descriptor.from_json(one) for one in index["manifests"]]
-    except (KeyError, TypeError, ValueError, InvalidInput) as error:
-        # Do not treat an unreadable list as empty.
-        message = f"{registry.host} returned an invalid entry in the list of referrers of {repository}@{digest}: {type(error).__name__}"
-        raise Conflict(message, host=registry.host) from None
-
-
-def _index(body: bytes) -> dict[str, Any] | None:
-    try:
-        value = read_json(body, "the list", MANIFEST)
-    except ValueError:
-        return None
-    return value if isinstance(value, dict) and isinstance(value.get("manifests"), list) else None

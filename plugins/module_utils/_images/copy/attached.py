@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import referrers as oci
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import refusals
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.lists import manifest_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import tree
@@ -29,15 +30,29 @@ _COSIGN = ("sig", "att", "sbom")
 
 
 @dataclass(frozen=True)
+class Overflow:
+    """The further attachments of a manifest. The root of ``index`` lists them, and is stored nowhere."""
+
+    subject: Digest
+    index: Tree
+
+    @property
+    def tag(self) -> str:
+        return oci.overflow_tag(self.subject)
+
+
+@dataclass(frozen=True)
 class Attached:
     """``referrers``: trees whose root has a subject; ``tags``: trees by the tag that cosign gave them."""
 
     referrers: tuple[Tree, ...] = ()
     tags: tuple[tuple[str, Tree], ...] = ()
+    overflows: tuple[Overflow, ...] = ()
 
     @property
     def names(self) -> list[str]:
-        return sorted([str(one.root.digest) for one in self.referrers] + [tag for tag, _ in self.tags])
+        tags = [*(tag for tag, _ in self.tags), *(overflow.tag for overflow in self.overflows)]
+        return sorted([str(one.root.digest) for one in self.referrers] + tags)
 
 
 @dataclass(frozen=True)
@@ -98,11 +113,26 @@ def discover(session: Session, registry: Registry, repository: str, image: Tree,
     else:
         message = f"the referrers of {registry.host}/{repository}@{image.root.digest} are nested more than {_DEEPEST} levels deep"
         raise Conflict(message, host=registry.host, reason=refusals.UNSUPPORTED_MANIFEST)
-    more_tag = oci.overflow_tag(image.root.digest)
-    if len(trees) >= oci.CROWDED and more_tag not in signed and (index := registry.find(repository, more_tag)):
-        signed[more_tag] = index  # the list of tags may be late or incomplete
-    names = sorted(signed)
-    return Attached(tuple(trees), tuple(zip(names, tree.read(session, registry, repository, [signed[name] for name in names]), strict=True)))
+    overflows = _overflows(session, registry, repository, image, tags, len(trees))
+    names = sorted(signed.keys() - {oci.overflow_tag(digest) for digest in own})
+    tagged = zip(names, tree.read(session, registry, repository, [signed[name] for name in names]), strict=True)
+    return Attached(tuple(trees), tuple(tagged), overflows)
+
+
+def _overflows(
+    session: Session,
+    registry: Registry,
+    repository: str,
+    image: Tree,
+    tags: frozenset[str] | None,
+    referrers: int,
+) -> tuple[Overflow, ...]:
+    subjects = {node.digest for node in image.nodes if oci.overflow_tag(node.digest) in (tags or ())}
+    if referrers >= oci.CROWDED:
+        subjects.add(image.root.digest)  # the list of tags may be late or incomplete
+    entries = {subject: oci.further(registry, repository, subject).read(tags) for subject in sorted(subjects, key=str)}
+    indexes = {subject: manifest_of(listed) for subject, listed in entries.items() if listed}
+    return tuple(map(Overflow, indexes, tree.read(session, registry, repository, list(indexes.values()))))
 
 
 def _lists(
@@ -122,7 +152,7 @@ def _lists(
     def ask(digest: Digest) -> _Listed:
         from_api = early[digest].result() if digest in early else _from_api(session, registry, repository, digest)
         look = oci.tag_of(digest) in tags if tags is not None else from_api is None
-        return _Listed(from_api, oci.from_tag(registry, repository, digest) if look else [])
+        return _Listed(from_api, oci.fallback(registry, repository, digest).read(tags) if look else [])
 
     return dict(zip(digests, session.each(ask, digests), strict=True))
 

@@ -9,13 +9,14 @@ from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.messages import Response
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import overflow, tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import referrers as oci
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.lists import manifest_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy import signatures, tree
-from ansible_collections.slipway.platform.plugins.module_utils._images.copy.attached import Attached
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.attached import Attached, Overflow
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.transfer import NO_SUCH_TYPE, Transfer
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.tree import Node, Tree
 
@@ -57,7 +58,29 @@ def _carry(transfer: Transfer, attached: Attached) -> list[str]:
     checks: list[Callable[[], None]] = [partial(tagging.confirm, transfer.destination, transfer.repository, name, one.root.digest) for name, one in fresh]
     checks += _listings(transfer, attached.referrers, answers)
     session.each(lambda check: check(), checks)
-    return sorted([str(one.root.digest) for one in attached.referrers] + [name for name, _ in fresh])
+    lacking = lacking_overflows(transfer, attached.overflows)
+    for brought in lacking:
+        _extend(transfer, brought)
+    tags = [*(name for name, _ in fresh), *(brought.tag for brought in lacking)]
+    return sorted([str(one.root.digest) for one in attached.referrers] + tags)
+
+
+def lacking_overflows(transfer: Transfer, overflows: Sequence[Overflow]) -> list[Overflow]:
+    """Return the overflows with only the attachments that the destination does not list, if there are any."""
+    lacking = []
+    for brought in overflows:
+        further = oci.further(transfer.destination, transfer.repository, brought.subject)
+        there = set() if transfer.place.hidden else {entry.digest for entry in further.read()}
+        if missing := [entry for entry in brought.index.root.children if entry.digest not in there]:
+            below = [tuple(node for node in level if node.digest not in there) for level in brought.index.levels[1:]]
+            lacking.append(Overflow(brought.subject, Tree(((tree.parse(manifest_of(missing)),), *below))))
+    return lacking
+
+
+def _extend(transfer: Transfer, brought: Overflow) -> None:
+    root = brought.index.root
+    transfer.store_in_order(node for node in brought.index.nodes if node is not root)
+    overflow.extend(oci.further(transfer.destination, transfer.repository, brought.subject), root.children)
 
 
 def unlisted(transfer: Transfer, referring: Sequence[Tree]) -> tuple[Tree, ...]:
@@ -85,8 +108,11 @@ def _list(transfer: Transfer, subject: Digest, nodes: Sequence[Node], answers: M
     silent = [node for node in nodes if not answers[node.digest].header("oci-subject")]
     if silent:
         there = _destination_tags(transfer)
-        absent = there is not None and oci.tag_of(subject) not in there
-        oci.list_in_tag(registry, repository, subject, [_described(node) for node in silent], absent)
+        fallback, described = oci.fallback(registry, repository, subject), [_described(node) for node in silent]
+        if there is not None and fallback.tag not in there:
+            fallback.begin(described)
+        else:
+            fallback.add(described)
     if len(silent) < len(nodes):
         oci.confirm(registry, repository, subject, [node.digest for node in nodes if node not in silent])
 
@@ -114,19 +140,9 @@ def fresh_tags(transfer: Transfer, tags: Sequence[tuple[str, Tree]]) -> list[tup
         held, brought = signatures.entries(there), signatures.entries(one.root.manifest)
         if brought <= held:
             return None
-        if name.endswith(oci.OVERFLOW) and one.root.is_index and not held <= brought:
-            return name, _joined_overflow(there, one)
         return pair if held <= brought else (name, _joined(transfer, name, there, one.root.manifest))
 
     return [pair for pair in transfer.session.each(look, tags) if pair is not None]
-
-
-def _joined_overflow(there: Manifest, brought: Tree) -> Tree:
-    """List the attachments of destination and source together."""
-    listed = {each.digest: each for each in (*tree.parse(there).children, *brought.root.children)}
-    body = oci.index_of(list(listed.values()))
-    root = Manifest(Descriptor(brought.root.manifest.descriptor.media_type, Digest.of(body), len(body)), body)
-    return Tree(((tree.parse(root),), *brought.levels[1:]))
 
 
 def _joined(transfer: Transfer, name: str, there: Manifest, brought: Manifest) -> Tree:

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.attached import Attached
-from ansible_collections.slipway.platform.plugins.module_utils._images.copy.carry import fresh_tags, unlisted
+from ansible_collections.slipway.platform.plugins.module_utils._images.copy.carry import fresh_tags, lacking_overflows, unlisted
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.session import Session
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.transfer import Transfer
@@ -21,12 +21,16 @@ def fill(transfer: Transfer, image: Image, whole: Tree, attached: Attached, want
     done.operations += filter(None, [doubt(transfer.session, image)])
     if not inside:
         fresh, referring = fresh_tags(transfer, attached.tags), unlisted(transfer, attached.referrers)
-        trees = [*([whole] if wanted else []), *referring, *(one for _, one in fresh)]
+        lacking = lacking_overflows(transfer, attached.overflows)
+        further = [Tree(brought.index.levels[1:]) for brought in lacking]
+        trees = [*([whole] if wanted else []), *referring, *(one for _, one in fresh), *further]
         nodes = list({node.digest: node for one in trees for level in reversed(one.levels) for node in level}.values())
         _blobs(transfer, nodes, to)
-        done.referrers = sorted([str(one.root.digest) for one in referring] + [name for name, _ in fresh])
+        names = [*(name for name, _ in fresh), *(brought.tag for brought in lacking)]
+        done.referrers = sorted([str(one.root.digest) for one in referring] + names)
         done.operations += [f"attach {one.root.digest} to {to}@{one.root.subject}" for one in referring]
         done.operations += [f"set {to}:{name} to {one.root.digest}" for name, one in fresh]
+        done.operations += [f"add {len(more.index.root.children)} attachments to {to}:{more.tag}" for more in lacking]
     for tag in wanted:
         done.operations.append(f"set {image.destination}:{tag} to {whole.root.digest} ({'was ' + before[tag] if before[tag] else 'is absent'})")
 

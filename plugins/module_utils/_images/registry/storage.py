@@ -17,8 +17,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFEST, read_json
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import snapshots
 from ansible_collections.slipway.platform.plugins.module_utils._images.registry.needed import must_stay
 
 ROOT = "docker/registry/v2"
@@ -28,7 +29,7 @@ _ENOUGH_BYTES, _ENOUGH_MANIFESTS = 50 << 20, 500
 
 _BUILDS = ("sha-", "dirty-")
 _DIGEST = re.compile(r"sha256:([0-9a-f]{64})")
-_BESIDE = re.compile(r"sha256-([0-9a-f]{64})(\..+)?")
+_BESIDE = re.compile(r"sha256-([0-9a-f]{64})([.-].+)?")
 
 
 @dataclass(frozen=True)
@@ -96,12 +97,38 @@ class _Repository:
         self._parsed: dict[str, Any] = {}
         self._holds: dict[str, set[str]] = defaultdict(set)
         self._attachments: dict[Path, str] = {}
-        for tag, target in self._tags.items():
-            if (found := _BESIDE.fullmatch(tag.name)) and found[1] != target:
-                self._attachments[tag] = found[1]
-                self._holds[found[1]].add(target)
         for name in self.stored:
             self._read(name)
+        self._merged = self._merged_snapshots()
+        for tag, target in self._tags.items():
+            if (found := _BESIDE.fullmatch(tag.name)) and found[1] != target and tag not in self._merged:
+                self._attachments[tag] = found[1]
+                self._holds[found[1]].add(target)
+
+    def _merged_snapshots(self) -> set[Path]:
+        """Return the tags of the snapshots that a later list includes, which no reader needs."""
+        by_list: dict[str, dict[snapshots.Snapshot, Path]] = defaultdict(dict)
+        merged: set[Path] = set()
+        for tag, target in self._tags.items():
+            if (snapshot := snapshots.parse(tag.name)) and target in self.stored:
+                by_list[snapshot.list_tag][snapshot] = tag
+            elif snapshot:  # left by an interrupted removal
+                merged.add(tag)
+        for tags in by_list.values():
+            named, needed = set[str](), set[Path]()
+            for snapshot in snapshots.loose_ends(tags):
+                if snapshot.mark not in named:
+                    needed.add(tags[snapshot])
+                    named |= self._lineage(tags[snapshot]).merged
+            if len(needed) == 1:  # otherwise, readers must still see which numbers are taken twice
+                merged |= set(tags.values()) - needed
+        return merged
+
+    def _lineage(self, tag: Path) -> snapshots.Lineage:
+        try:
+            return snapshots.Lineage.of(self._parsed.get(self._tags[tag], {}).get("annotations"), str(tag))
+        except Conflict as error:
+            raise InvalidInput(error.message) from None
 
     def _data(self, name: str) -> Path:
         return self._root / "blobs/sha256" / name[:2] / name / "data"
@@ -136,9 +163,9 @@ class _Repository:
     def unneeded(self, old: list[str]) -> list[str]:
         """Return the old builds and replaced lists of attachments with all that only they hold, the holders first."""
         replaced = [each.name for tag in self._attachments for each in tag.glob("index/sha256/*")]
-        doubtful = self._held([*old, *replaced])
+        doubtful = self._held([*old, *replaced, *(self._tags[tag] for tag in sorted(self._merged))])
         # An attachment stays as long as its image. If that was never here, nothing says that it can go.
-        follows = {tag for tag, image in self._attachments.items() if image in doubtful}
+        follows = {tag for tag, image in self._attachments.items() if image in doubtful} | self._merged
         tagged = {target for tag, target in self._tags.items() if tag not in follows}.difference(old)
         needed = self._held([*self.stored.difference(doubtful), *tagged])
         return [name for name in doubtful if name not in needed]

@@ -110,16 +110,21 @@ def test_a_rejection_and_every_record_have_room(there, referring):
         assert soak_times.notices(one.registry, "stage", str(one.image.digest), "stage") == [notice]
 
 
-def test_statements_become_referrers_where_no_tag_may_move():
-    with shop(immutable=True) as one:
+@pytest.mark.parametrize(("listing", "referring"), [(True, 30), (False, 32)])
+def test_statements_are_attached_where_no_tag_may_move(listing, referring):
+    with shop(immutable=True, listing=listing) as one:
         one.fill(overflow.ROUTINE)
         for day in range(3):
             one.say("stage", "verified", START + timedelta(days=day), environment="stage", passed=True)
+            if listing:
+                one.promote(f"v{day}")
         assert len(one.facts("stage", "verified")) == 3
+        assert len(one.facts("prod", "verified")) == (3 if listing else 0)
+        assert one.referrers("stage") == referring
 
 
-def test_a_rejection_has_room_where_no_tag_may_move():
-    with shop(immutable=True) as one:
+def test_a_rejection_has_room_where_no_tag_may_move_or_be_listed():
+    with shop(immutable=True, listing=False) as one:
         one.fill(79)
         for day in range(2):  # the first creates the index
             one.say("stage", "verified", START + timedelta(days=day), environment="stage", passed=True)
