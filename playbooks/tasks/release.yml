@@ -63,7 +63,7 @@
           - publish_serving.yml: >-
               {{ __tree | default(slipway.tree) | length == 0
                  and (__signer | length > 0 or promotion_moving_tags is defined
-                      or __release_leaving | default({}) is changed) }}
+                      or __release_leaving.published | default([]) != []) }}
 
 - name: Check the autoscalers, and end the run if the rollout continues later
   ansible.builtin.include_tasks:

@@ -41,6 +41,10 @@ options:
         description: Whether the cluster pulls its state. Then the records tell what runs, and not the history in the cluster.
         type: bool
         default: false
+      pins:
+        description: Whether the registry removes old builds, so that those of the stored revisions need a tag.
+        type: bool
+        default: false
       rejections:
         description:
           - The places of rejections. C(environment) names the environment, and C(policy) the path of its policy. Without a policy, every signer counts.

@@ -66,7 +66,7 @@ options:
     description:
       - Number of builds to keep in each repository; V(0) keeps everything. A build is an image with a tag C(sha-*)
         or C(dirty-*), and no others besides C(commit-*). An older one stays if it was approved, rejected or promoted,
-        or is signed as running.
+        or is signed as running. The playbooks give the builds of stored revisions a further tag.
       - Also removes replaced attachments, and blobs that no manifest names.
       - Waits until nothing was pushed for an hour, and 50 MiB or 500 manifests can go. The container for pushes
         restarts then.

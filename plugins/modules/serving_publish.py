@@ -19,6 +19,7 @@ options:
   step:
     description:
       - V(before) marks the images that a release will replace, so that an interrupted run prolongs no soak.
+      - With O(scope.pins), V(before) also tags the builds of the release and of all stored revisions.
       - V(after) follows a release, whether it has succeeded, failed or waits. V(teardown) ends the time of all images.
     type: str
     choices: [before, after, teardown]
@@ -56,7 +57,7 @@ attributes:
     description: Does nothing, because its work depends on the outcome of a release.
   diff_mode:
     support: none
-    description: RV(published) lists the changes.
+    description: RV(published) and RV(pinned) list the changes.
 """
 
 EXAMPLES = r"""
@@ -75,7 +76,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 published:
-  description: A line for each change in the registry.
+  description: A line for each notice, attestation and moving tag that was written.
+  returned: success
+  type: list
+  elements: str
+pinned:
+  description: A line for each build that got a tag, so that the registry's cleanup spares it.
   returned: success
   type: list
   elements: str

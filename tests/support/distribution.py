@@ -8,7 +8,9 @@ import hashlib
 import json
 import os
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import bundle, statement
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.discovery import PREDICATE_TYPE
 
@@ -80,3 +82,39 @@ class Folder:
         listed = self.pull(self.find(tag)) if self.find(tag) else []
         self.tag(tag, self.manifest(listed=[*listed, new][-most:]))
         return new
+
+
+class Served:
+    """The calls of a registry's client that lists of attachments need, answered from a folder.
+
+    ``before_put``: runs once, before the next manifest is stored.
+    """
+
+    host = "folder"
+
+    def __init__(self, folder):
+        self.folder, self.before_put = folder, None
+
+    def tags(self, _repository):
+        return [link.parents[1].name for link in self.folder.path.glob("_manifests/tags/*/current/link")]
+
+    def find(self, _repository, target):
+        name = target.removeprefix("sha256:") if ":" in target else self.folder.find(target)
+        if not (name and self.folder.has(name)):
+            return None
+        body = self.folder._data(name).read_bytes()
+        return Manifest(Descriptor("application/json", Digest.of(body), len(body)), body)
+
+    def exists(self, repository, target):
+        return self.find(repository, target) is not None
+
+    def put_manifest(self, _repository, target, body, _media_type):
+        step, self.before_put = self.before_put, None
+        if step:
+            step()
+        name = self.folder._store(body, "_manifests/revisions")
+        if ":" not in target:
+            self.folder.tag(target, name)
+
+    def wait_for(self, look, _is_there=bool):
+        return look()

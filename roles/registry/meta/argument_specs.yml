@@ -92,8 +92,8 @@ argument_specs:
       registry_cleanup:
         type: bool
         description: >-
-          Whether to remove replaced attestations. V(ecr) then removes all untagged manifests after 30 days, except
-          referrers and those in an index. V(local) also removes old builds.
+          Whether to remove more. V(ecr) then also expires old builds of uncommitted changes. V(local) removes old
+          builds and replaced attestations.
         default: false
       registry_kms_key:
         type: str

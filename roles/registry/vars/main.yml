@@ -36,6 +36,8 @@ __registry_settings:
   policy: "{{ __registry_policy if __registry_statements else {} }}"
 __registry_policy: {Version: "2012-10-17", Statement: "{{ __registry_statements }}"}
 # Released images have a version tag and are kept: ECR applies no later rule to an image that an earlier rule selects.
+# The second rule also spares the pins of stored revisions. No rule selects untagged manifests: signatures are such, and
+# the user guide ("Lifecycle policy evaluation rules") does not promise to spare those of an image that exists.
 __registry_lifecycle:
   - rulePriority: 1
     description: versions stay
@@ -57,12 +59,6 @@ __registry_cleanup:
   - rulePriority: 4
     description: builds of uncommitted changes
     selection: {tagStatus: tagged, tagPatternList: [dirty-*], countType: imageCountMoreThan, countNumber: *kept}
-    action: {type: expire}
-  # ECR spares the manifests that an index lists (user guide, "Lifecycle policy evaluation rules"), and the referrers of
-  # an image that exists (AWS Open Source Blog, "Diving into OCI Image and Distribution 1.1 Support in Amazon ECR").
-  - rulePriority: 5
-    description: replaced attestations, and the parts of expired images
-    selection: {tagStatus: untagged, countType: sinceImagePushed, countUnit: days, countNumber: 30}
     action: {type: expire}
 __registry_statements: "{{ ([__registry_pull] if registry_pull_accounts else []) + ([__registry_approve] if registry_approvers else []) }}"
 __registry_pull:

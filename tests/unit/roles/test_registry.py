@@ -46,9 +46,9 @@ def fate(tags: list[str], **inputs: Any) -> int | None:
     return None
 
 
-def test_only_builds_and_untagged_manifests_expire() -> None:
+def test_only_builds_expire() -> None:
     for version in ("v1.4.0", "v1.4.0-rc.1", "2026.05.1", "26.5-rc.2"):
         assert fate(["sha-0123456789ab", "commit-0123456789ab", version], registry_cleanup=True) == 10000
     others = (["sha-0123456789ab"], ["dirty-0123456789ab"], [])
     assert [fate(each) for each in others] == [300, None, None]
-    assert [fate(each, registry_cleanup=True) for each in others] == [300, 300, 30]
+    assert [fate(each, registry_cleanup=True) for each in others] == [300, 300, None]

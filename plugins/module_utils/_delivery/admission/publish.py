@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.obje
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect, access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.ecr import is_ecr
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_tag
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import pins
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission.release_state import ReleaseState, built_images
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import soak_times, statements
@@ -46,14 +47,15 @@ _RECORDS = 2  # of each service: the last one may name a version that has not ar
 
 @dataclass(frozen=True)
 class Published:
-    """``published``: a line for each change in the registry."""
+    """``published``: a line for each notice, statement and moving tag. ``pinned``: one for each new pin."""
 
     published: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    pinned: list[str] = field(default_factory=list)
 
     @property
     def changed(self) -> bool:
-        return bool(self.published)
+        return bool(self.published or self.pinned)
 
 
 @dataclass(frozen=True)
@@ -230,7 +232,27 @@ class _Run:
         # A cluster that pulls its state may be out of reach.
         course = Course({image: image for image in self._known()}) if state.scope["pulls"] else self._course()
         leaving = {image: course.leaving.get(image, self.now) for image in course.runs.values() if image not in coming}
-        return self._each(leaving, lambda marks: marks.follow(Course(course.runs, leaving, course.past)))
+        problems = self._each(leaving, lambda marks: marks.follow(Course(course.runs, leaving, course.past)))
+        if state.scope["pins"] and not revision:  # a rollback must not wait, and its images have pins
+            self._pin()
+        return problems
+
+    def _pin(self) -> None:
+        """Only warn: the cleanup takes its time, and the next release completes the pins."""
+        images = filter(self._is_own, pins.needed(self.state, flatten(self.params["definitions"])))
+        wanted = pins.by_repository(images)
+
+        def pin(host: str, repository: str) -> pins.Pinned:
+            try:
+                return pins.pin(connect(host), repository, self.state.environment, wanted[host, repository])
+            except SlipwayError as error:
+                risk = f"the cleanup of {host}/{repository} may remove builds that a rollback needs"
+                return pins.Pinned(warnings=[f"{risk}: {error.message}. The next release pins them"])
+
+        with self.asked.connect() as connect, ThreadPoolExecutor(_PARALLEL) as pool:
+            for pinned in pool.map(lambda place: pin(*place), wanted):
+                self.done.pinned.extend(pinned.lines)
+                self.done.warnings.extend(pinned.warnings)
 
     def after(self) -> list[str]:
         course, key = self._course(), cache(partial(signer, self.params["signer"]))

@@ -134,6 +134,7 @@ class PromotionSettings:
             "ledger": self.ledger,
             "tree": self._first("__tree", otherwise=environment.tree).get("path"),
             "pulls": bool(environment.tree),
+            "pins": settings.registry_provider in ("ecr", "local"),
             "rejections": self.rejections(),
             "purpose": _PURPOSES.get(run.stage, kept),
             "promotion": promotion,

@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.environments import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.gate_facts import ImageRepository, gather
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.ledger import Verified
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import running
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
@@ -313,3 +314,46 @@ def test_a_copy_gets_its_tags_one_after_the_other(stage):
     for publish, tags in (("none", set()), ("fixed", {"v1.0.0"}), ("all", {"v1.0.0", "stable"})):
         assert actions.run("image_promote", images=[image], moving_tags=["stable"], publish=publish, plain_http=[stage.fake.host])["changed"]
         assert {tag for name, tag in stage.fake.tagged if name == "prod/shop"} == {*tags, f"{digest.replace(':', '-')}.copy"}
+
+
+def build_of(stage, number):
+    """Return a release of a build without a version, and its digest."""
+    digest = str(signing.push(stage.registry, "shop", f"sha-{number}").digest)
+    stage.digests["shop", number] = digest
+    [deployment] = stage.manifests({"shop": number})
+    deployment["metadata"]["labels"]["app.kubernetes.io/version"] = f"sha-{number}"
+    return [deployment], digest
+
+
+def pinned(stage):
+    return {digest for (_, tag), digest in stage.fake.tagged.items() if tag.startswith("sha256-kept.stage.")}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("immutable", [False, True])
+def test_the_builds_of_all_stored_revisions_have_pins(stage, monkeypatch, immutable):
+    monkeypatch.setattr(history, "KEEP", 3)
+    dice, builds = random.Random(1), [build_of(stage, number) for number in range(10, 24)]
+    stage.fake.immutable = immutable
+    for turn in range(20):
+        manifests, digest = dice.choice(builds)
+        stage.publish("before", "", {"pins": turn > 2}, definitions=manifests)  # at first, as an earlier release
+        revision = history.begin(*stage.place, history.read(*stage.place), manifests, 0)
+        if dice.random() < 0.2:
+            history.fail(*stage.place, revision, "broken")
+        else:
+            history.finish(*stage.place, revision)
+        stored = {image for each in history.read(*stage.place) for image in images_of(each.manifests)}
+        assert turn <= 2 or {digest, *(image.partition("@")[2] for image in stored)} <= pinned(stage)
+    assert not stage.publish("before", "", {"pins": True}, definitions=manifests)["pinned"]
+    assert (len(pinned(stage)) <= 3 + history.KEEP_FAILED + 1) != immutable
+    assert any("add sha256-* to registry_mutable_tags" in warning for warning in stage.warnings) == immutable
+
+
+def test_a_version_needs_no_pin_and_a_refused_pin_stops_no_release(stage):
+    assert not stage.publish("before", "", {"pins": True}, definitions=stage.manifests({"shop": 1}))["changed"]
+    manifests, _ = build_of(stage, 10)
+    with stage.locked_out():
+        assert not stage.publish("before", "stage", {"pins": True}, definitions=manifests).get("failed")
+    assert "may remove builds that a rollback needs" in stage.warnings[-1]
+    assert stage.publish("before", "", {"pins": True}, definitions=manifests)["changed"]

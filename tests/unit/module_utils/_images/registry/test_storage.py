@@ -6,10 +6,15 @@ from __future__ import annotations
 
 import random
 import shutil
+from contextlib import suppress
+from functools import partial
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import referrers
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import pins
 from ansible_collections.slipway.platform.plugins.module_utils._images.registry import storage
-from support.distribution import Folder
+from support.distribution import Folder, Served
 
 DAY = 86400
 
@@ -93,3 +98,63 @@ def test_an_old_build_stays_while_it_runs(tmp_path, prefix, told, stays):
     build(shop, 1)
     storage.garbage(tmp_path, 1, DAY).remove()
     assert shop.has(old) == stays
+
+
+class KilledError(Exception):
+    pass
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_the_cleanup_removes_snapshots_and_keeps_what_each_writer_has_added(tmp_path, seed):
+    dice, shop = random.Random(seed), Folder(tmp_path, "shop")
+    image = Digest.parse("sha256:" + shop.tag("sha-0", shop.manifest(["old"])))
+    shop.tag("v1", image.hex)
+    of_image, added = partial(dice.choice([referrers.fallback, referrers.further]), repository="shop", digest=image), []
+
+    def add(meets=False):
+        client = Served(shop)
+        entry = client.find("shop", "sha256:" + shop.manifest([str(dice.random())])).descriptor
+
+        def overtake():
+            add()
+            client.before_put = kill if dice.random() < 0.5 else None
+
+        client.before_put = overtake if meets else None
+        with suppress(KilledError):
+            of_image(client).add([entry])
+            added.append(entry.digest)
+
+    def kill():
+        raise KilledError
+
+    def listed():
+        entries = {entry.digest for entry in of_image(Served(shop)).read()}
+        assert entries >= set(added)
+        return [shop.pull(digest.hex) or digest for digest in sorted(entries, key=str)]
+
+    for _ in range(4):
+        for _ in range(3):
+            add(meets=dice.random() < 0.5)
+        before, folders = listed(), storage.garbage(tmp_path, 1, DAY).folders
+        for folder in folders[: dice.randint(0, len(folders))]:  # an interrupted run
+            shutil.rmtree(folder)
+        assert listed() == before
+    add()
+    storage.garbage(tmp_path, 1, float("inf")).remove()
+    assert listed()
+    assert len(Served(shop).tags("shop")) == 4, "two of the image, the shared one, and the newest snapshot"
+    shutil.rmtree(shop.path / "_manifests/tags/v1")
+    shop.now += 1
+    shop.tag("sha-1", shop.manifest(["new"]))
+    storage.garbage(tmp_path, 1, float("inf")).remove()
+    assert Served(shop).tags("shop") == ["sha-1"]
+
+
+def test_a_pinned_build_stays_until_its_pin_is_reused(tmp_path):
+    shop, builds = Folder(tmp_path, "shop"), []
+    for pinned, staying in ((0, [True, False, True]), (3, [False, False, False, True, False, True])):
+        for shop.now in range(len(builds), len(builds) + 3):
+            builds.append(build(shop, shop.now))
+        pins.pin(Served(shop), "shop", "local", [f"sha256:{builds[pinned]}"])
+        storage.garbage(tmp_path, 1, float("inf")).remove()
+        assert list(map(shop.has, builds)) == staying
