@@ -183,7 +183,7 @@ suites:
     cost: 215 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_operations/backup]
-    cost: 750
+    cost: 830
   unit-playbooks:
     slow: [tests/unit/test_*.py]
     reads: ["*.md"]

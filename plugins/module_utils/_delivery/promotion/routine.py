@@ -19,6 +19,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing i
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import Signer, Trust
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import decode
 
+_SURPLUS = 50
+"""Statements that a copy may have besides those of its source. Finding the outdated ones reads them all."""
+
 
 @dataclass(frozen=True)
 class Image:
@@ -43,6 +46,14 @@ class Image:
         new = statements.Fact(kind, str(self.digest), environment, time, signer.name, predicate, "")
         found = statements.facts(attached.read_types(*at, statements.predicate_type(kind).__eq__, own).statements)
         return repeats.linked(new, [fact for fact in found if (fact.type, fact.digest) == (kind, new.digest)])
+
+    def follow(self, source: Image, now: datetime) -> None:
+        """Take the statements off the overflow of a copy that its source has dropped, unless a gate needs them."""
+        further = referrers.further(self.registry, self.repository, self.digest)
+        at_source = {entry.digest for entry in referrers.referrers(source.registry, source.repository, source.digest)}
+        surplus = {entry.digest for entry in further.read()} - at_source
+        if len(surplus) >= _SURPLUS:
+            overflow.extend(further, (), surplus & self._outdated(now))
 
     def _outdated(self, now: datetime) -> set[Digest]:
         """Judge the statements of all signers, without their keys: a promotion brings those of other environments."""

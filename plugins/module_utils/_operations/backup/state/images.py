@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access as AwsAccess
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
@@ -16,7 +17,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access, Registries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.credentials import Keychain
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.referrers import OVERFLOW
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import routine
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.rejections import images_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.served import versions
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import CARRY, CHANGED, FAILED, REQUIRE, Image, Promoted, Request
@@ -43,7 +46,7 @@ def send(images: Collection[str], running: Collection[str], second: Registry, ac
     """Copy images with their signatures. Return whether anything changed, and warnings."""
     copies = [Image(source, _in(second, source), (_tag(source),)) for source in map(Reference.parse, images)]
     if ecr.is_ecr(second.host) and copies:
-        wanted = tuple(repository_options.Repository(name) for name in sorted({each.destination.repository for each in copies}))
+        wanted = tuple(map(_repository, sorted({each.destination.repository for each in copies})))
         if (
             repositories.ensure(Aws(AwsAccess(ecr.region_of(second.host), second.profile)), repository_options.Request(wanted), check_mode).changed
             and check_mode
@@ -54,9 +57,34 @@ def send(images: Collection[str], running: Collection[str], second: Registry, ac
     done = _promote(copies, access, REQUIRE, check_mode)
     bare = [each for each in copies if done[each].reason == refusals.POLICY_REFUSED]
     done |= _promote(bare, access, CARRY, check_mode)
-    return any(each.state == CHANGED for each in done.values()), _judged(
-        done, {Reference.parse(image).digest for image in running}, f"copied to {second.prefix}"
-    )
+    extended = [image for image, promoted in done.items() if promoted.state == CHANGED and _has_overflow(promoted)]
+    untidy = [] if check_mode else _drop_repeats(extended, access)
+    warnings = _judged(done, {Reference.parse(image).digest for image in running}, f"copied to {second.prefix}")
+    return any(each.state == CHANGED for each in done.values()), [*warnings, *untidy]
+
+
+def _repository(name: str) -> repository_options.Repository:
+    """The lists of attachments are under tags that move."""
+    return repository_options.Repository(name, "IMMUTABLE_WITH_EXCLUSION", ("sha256-*",))
+
+
+def _has_overflow(promoted: Promoted) -> bool:
+    return any(name.endswith(OVERFLOW) for name in promoted.referrers)
+
+
+def _drop_repeats(copies: Sequence[Image], access: Access) -> list[str]:
+    """Nobody signs in the second registry, so no writer there drops the repeated statements. Return warnings."""
+    warnings = []
+    with Registries(access) as connect:
+        for copy in copies:
+            digest = Digest.parse(str(copy.source.digest))
+            source = routine.Image(connect(copy.source.registry), copy.source.repository, digest)
+            saved = routine.Image(connect(copy.destination.registry), copy.destination.repository, digest)
+            try:
+                saved.follow(source, utc_now())
+            except SlipwayError as error:
+                warnings.append(f"the copy of {copy.source} keeps repeated attestations: {error.message}")
+    return warnings
 
 
 def fetch(images: Mapping[str, str], running: Collection[str], second: Registry | None, access: Access) -> list[str]:
