@@ -20,7 +20,7 @@ ingress_provider: aws
 # slipway:environment. Resources of one environment in the shared cluster have the environment as a suffix, such as the namespace postgres-dev.
 aws_cluster_environment: nonprod
 eks_name: "slipway-{{ aws_cluster_environment }}"
-eks_version: "1.35"
+eks_version: "1.36"
 eks_cidr: 10.20.0.0/16
 eks_zones: [eu-central-1a, eu-central-1b, eu-central-1c]
 # Subnets without outgoing access, for the database of each environment. Pods only reach the database of their own environment. Add new names at the end.

@@ -12,6 +12,7 @@ from simulator.corrections.ecr_rules import EcrRules
 from simulator.corrections.kms import Kms
 from simulator.corrections.load_balancers import LoadBalancers
 from simulator.corrections.logs import Logs
+from simulator.corrections.plans import Plans
 from simulator.corrections.quotas import Quotas
 from simulator.corrections.rds_backups import Backups
 from simulator.corrections.route53 import Dns
@@ -28,6 +29,7 @@ BACKENDS: dict[str, type[Backend]] = {
     "ecr": EcrRules,
     "eks": Eks,
     "elbv2": LoadBalancers,
+    "freetier": Plans,
     "kms": Kms,
     "logs": Logs,
     "rds": Backups,

@@ -156,10 +156,11 @@ options:
     version_added: 0.1.0
     suboptions:
       variable:
-        description: Name of the setting.
+        description: Name of the setting. V(account_plan) is the account's plan at AWS.
         type: str
         required: true
         choices:
+          - account_plan
           - eks_access
           - eks_endpoint_public_cidrs
           - ingress_aws

@@ -236,6 +236,28 @@ def test_a_lookup_without_an_answer_is_a_warning(account: simulated.Aws, tmp_pat
     assert variables(unknown) == {"eks_access", "ingress_aws", "promotion_signer"}
 
 
+@pytest.mark.parametrize(
+    ("given", "stops"),
+    [({}, True), ({"ansible_check_mode": True}, False), ({"eks_nodes": "managed"}, False)],
+)
+def test_the_free_plan_is_named(account: simulated.Aws, tmp_path: Path, given: Any, stops: bool) -> None:
+    def named() -> list[bool]:
+        return [any("is on AWS's Free plan" in line for line in lines) for lines in checked(tmp_path, **given)]
+
+    assert named() == [False, False]
+    account.client("freetier").upgrade_account_plan(accountPlanType="FREE")
+    assert named() == [stops, not stops]
+
+
+@pytest.mark.parametrize(("code", "warns"), [("AccessDeniedException", True), ("ResourceNotFoundException", False)])
+def test_an_unknown_plan_stops_nothing(account: simulated.Aws, tmp_path: Path, code: str, warns: bool) -> None:
+    account.faults.append(Fault("error", "freetier", code=code, status=400, times=None))
+    findings, warnings = checked(tmp_path)
+    assert "Free plan" not in " ".join(findings)
+    unknown = " ".join(line for line in warnings if "may be on AWS's Free plan" in line)
+    assert ("freetier:GetAccountPlanState" in unknown) == warns
+
+
 def test_another_real_account_is_not_searched(account: simulated.Aws, tmp_path: Path) -> None:
     findings, warnings = checked(tmp_path, aws_account_id="999999999999", promotion_signer=SIGNER)
     assert list(account.counts) == ["sts GetCallerIdentity"]

@@ -78,7 +78,8 @@ def test_every_program_that_is_looked_for_is_installed() -> None:
     wanted = {f"_environment/model/machine.py ({program})": package for program, package in PROGRAMS.items()}
     for path in project_files():
         if relative(path).startswith("plugins/") and path.suffix == ".py":
-            wanted |= {f"{relative(path)} ({program})": package for program, package in re.findall(r'find\("([\w-]+)", "([\w-]+)"\)', path.read_text())}
+            searches = re.findall(r'(?<!aws\.)find\("([\w-]+)", "([\w-]+)"\)', path.read_text())
+            wanted |= {f"{relative(path)} ({program})": package for program, package in searches}
     missing = {where: package for where, package in wanted.items() if package not in {*debian_packages(), *essential}}
     assert not missing, f"scripts/debian-packages.txt lacks {missing}"
 

@@ -35,7 +35,7 @@ ingress_provider: aws
 
 # The cluster: $73 a month for its control plane, plus the nodes that Auto Mode starts for the pods.
 eks_name: slipway-prod
-eks_version: "1.35"
+eks_version: "1.36"
 eks_cidr: 10.30.0.0/16
 eks_zones: [eu-central-1a, eu-central-1b, eu-central-1c]
 # A NAT gateway in each zone, about $38 a month each and $0.05 for each GB, so that the failure of a zone does not affect the others.

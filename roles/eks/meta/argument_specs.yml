@@ -44,7 +44,7 @@ argument_specs:
         choices: [present, absent]
         default: present
       eks_version:
-        description: Kubernetes version. Clusters are upgraded one minor version at a time and cannot be downgraded.
+        description: Kubernetes version. The role upgrades by one minor version at a time, and never downgrades.
         type: str
         default: "1.35"
       eks_cidr:

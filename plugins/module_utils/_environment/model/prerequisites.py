@@ -48,7 +48,7 @@ def of(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
     if run.switches.offline or run.stage not in (*_OF_SITE, "promote", "rebuild"):
         return []
     settings, roles = environment.settings, _roles(run)
-    listed = [*_of_cluster(settings, roles, value), *_of_account(settings, roles)]
+    listed = [*_of_cluster(settings, roles, value), *_of_account(settings, run, roles)]
     listed += _of_backups(settings, run, roles)
     listed += _of_source(environment, run, value)
     if run.stage in _OF_SITE:
@@ -75,7 +75,9 @@ def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[P
         yield Prerequisite("slipway_login", False, file=promotion_settings.policy(value))
 
 
-def _of_account(settings: Settings, roles: set[str]) -> Iterator[Prerequisite]:
+def _of_account(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prerequisite]:
+    if settings.cluster_provider == "eks" and run.stage != "rebuild":  # the plan is in us-east-1, which may be down
+        yield Prerequisite("account_plan", "eks" in roles and not run.checks, {"nodes": settings.eks_nodes})
     if settings.ingress_provider == "aws":
         yield Prerequisite("ingress_aws", "ingress" in roles, settings.ingress_aws)
         yield Prerequisite("slipway_domain", False, settings.slipway_domain)

@@ -99,6 +99,26 @@ def _problems(prerequisite: Prerequisite, account: Account) -> Iterator[Problem]
         yield Problem(f"{prerequisite.variable} could not be checked: {error.message}", certain=False)
 
 
+def _plan(cluster: Prerequisite, account: Account) -> Iterator[Problem]:
+    """Ask before the first cluster. The Free plan starts only a few small instance types and database classes.
+
+    Sources: Free Tier API reference, GetAccountPlanState; aws-samples/eks-workshop-v2, issue 1644.
+    """
+    if not (account.is_reached and account.reached().partition == "aws" and account.lacks_cluster):
+        return
+    aws = account.reached()
+    try:
+        plan = aws.find("freetier", "get_account_plan_state") or {}
+    except SlipwayError as error:
+        yield Problem(f"account {account.id} may be on AWS's Free plan, which is too small: {error.message}", False)
+        return
+    if plan.get("accountPlanType") == "FREE":
+        cause = f"account {account.id} is on AWS's Free plan, which refuses most nodes and databases"
+        advice = "change to the paid plan with aws freetier upgrade-account-plan --account-plan-type PAID"
+        # Node groups may name the few types that the plan has.
+        yield Problem(f"{cause}: {advice}", certain=_text(cluster.value, "nodes") != "managed")
+
+
 def _endpoint(cidrs: Prerequisite, account: Account) -> Iterator[Problem]:
     if not cidrs.value and account.lacks_cluster:
         yield Problem(
@@ -209,6 +229,7 @@ def _backups(given: Prerequisite, account: Account) -> Iterator[Problem]:
     if isinstance(settings.store, backups.Bucket):
         if settings.store.account == _EXAMPLE_OF_BACKUPS:
             advice = "write the account that keeps the backups, and your profile for it in store.profile"
+            advice += "; with a single account, remove both"
             yield Problem(f"{backups.NAME}.store.account is the example account {_EXAMPLE_OF_BACKUPS}: {advice}")
         if not settings.recipients:
             yield Problem(keys.NOBODY)
@@ -264,6 +285,7 @@ def _text(mapping: Any, key: str) -> str:
 
 
 _CHECKS: Mapping[str, Callable[[Prerequisite, Account], Iterator[Problem]]] = {
+    "account_plan": _plan,
     "eks_endpoint_public_cidrs": _endpoint,
     "eks_access": _access,
     "slipway_login": _login,

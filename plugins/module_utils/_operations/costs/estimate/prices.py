@@ -181,5 +181,6 @@ STANDARD_SUPPORT: Mapping[str, date] = {
     "1.33": date(2026, 7, 29),
     "1.34": date(2026, 12, 2),
     "1.35": date(2027, 3, 27),
+    "1.36": date(2027, 8, 2),  # 14 months after its release, as in public copies of the calendar
 }
 """Last day of EKS's standard support for a Kubernetes version: EKS user guide, release calendar, read on 2026-11-21."""
