@@ -54,6 +54,13 @@ options:
     description: The services, as M(slipway.platform.score_info) returns them in RV(slipway.platform.score_info#module:services).
     type: dict
     default: {}
+  alerts:
+    description:
+      - Changes of built-in alerts, by their names. V(false) switches one off.
+      - In a map, C(for) sets how long its condition must last, and C(severity) is V(page) or V(ticket).
+    type: dict
+    default: {}
+    version_added: 0.1.0
   receivers:
     description: Receivers of alerts, as M(slipway.platform.observability_config) takes them. The other options of its receivers are refused here.
     type: list
@@ -65,10 +72,12 @@ options:
         type: str
         required: true
       type:
-        description: Kind of the receiver. SNS can't send to V(pagerduty). V(webhook) gets its own format, and must confirm the subscription.
+        description: >-
+          Kind of the receiver. SNS can't send to V(pagerduty) or V(slack). V(webhook) gets its own format, and must
+          confirm the subscription.
         type: str
         required: true
-        choices: [webhook, email, pagerduty]
+        choices: [webhook, email, pagerduty, slack]
       severities:
         description: "Alerts that it gets: V(page) if somebody must act now, V(ticket) for all others."
         type: list
@@ -124,6 +133,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+alerts_off:
+  description: Names of the built-in alerts that are switched off.
+  returned: success
+  type: list
+  elements: str
 alarms:
   description: Alarms for M(slipway.platform.cloudwatch_alarm). C(severity) is V(page) or V(ticket).
   returned: success

@@ -79,6 +79,13 @@ options:
     description: Address of the gateway inside the cluster, as V(host:port). Required with O(hostnames).
     type: str
     default: ""
+  alerts:
+    description:
+      - Changes of built-in alerts, by their names. V(false) switches one off.
+      - In a map, C(for) sets how long its condition must last, and C(severity) is V(page) or V(ticket).
+    type: dict
+    default: {}
+    version_added: 0.1.0
   receivers:
     description:
       - Receivers of alerts. A warning names each severity that none takes. The environment V(local) needs none, unless a service has an alert that pages.
@@ -95,7 +102,7 @@ options:
         description: Kind of the receiver.
         type: str
         required: true
-        choices: [webhook, email, pagerduty]
+        choices: [webhook, email, pagerduty, slack]
       severities:
         description: "Alerts that it gets: V(page) for those with the label C(severity) V(page) or V(critical), V(ticket) for all others."
         type: list
@@ -113,7 +120,7 @@ options:
         type: str
       url_secret:
         description:
-          - Name of the secret with the address of a webhook, instead of O(receivers[].url).
+          - Name of the secret with the address of a webhook, also one of Slack, instead of O(receivers[].url).
           - Use it if the address is the credential, as for many heartbeats. Each reader of the cluster sees a C(url).
         type: str
         version_added: 0.1.0
@@ -216,6 +223,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+alerts_off:
+  description: Names of the built-in alerts that are switched off.
+  returned: success
+  type: list
+  elements: str
 scrape:
   description: File for the option C(-promscrape.config) of victoria-metrics.
   returned: success
@@ -260,6 +272,12 @@ secrets:
   type: list
   elements: dict
   sample: [{path: /etc/alertmanager/secrets/on-call, secret: alerts-token, file: ""}]
+secret_files:
+  description: The secrets that are files on the controller, as M(slipway.platform.k8s_apply) takes them.
+  returned: success
+  type: list
+  elements: dict
+  sample: [{name: receiver-on-call, key: on-call, path: /srv/token}]
 targets:
   description:
     - "Targets that must be up: the result of C(query) must be at least C(least)."

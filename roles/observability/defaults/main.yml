@@ -10,6 +10,7 @@ observability_backups: {}
 observability_sleeps: false
 observability_mesh: false
 observability_receivers: []
+observability_alerts: {}
 observability_gateway: {}
 observability_hostname: ""
 observability_namespace: observability

@@ -96,6 +96,12 @@ argument_specs:
         type: list
         elements: dict
         default: []
+      observability_alerts:
+        description: >-
+          Changes of built-in alerts, by their names: V(false) switches one off, and a map sets C(for) and C(severity).
+        type: dict
+        default: {}
+        version_added: 0.1.0
       observability_gateway:
         description: Gateway that serves the pages; the result of the role ingress. If empty, the pages have no address outside the cluster.
         type: dict

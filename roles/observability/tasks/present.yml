@@ -15,6 +15,7 @@
     routes: "{{ observability_gateway.routes | default([]) }}"
     gateway_address: "{{ observability_gateway.internal_address | default('') }}"
     receivers: "{{ [] if __observability_existing else observability_receivers }}"
+    alerts: "{{ observability_alerts }}"
     monitoring_namespace: "{{ observability_namespace }}"
     watched: "{{ observability_watched }}"
     verify_kubelets: "{{ observability_verify_kubelets }}"
@@ -66,5 +67,7 @@
     name: observability
     namespace: "{{ observability_namespace }}"
     definitions: "{{ __observability_objects + __observability_config.objects }}"
-    secret_files: "{{ __observability_pull_secrets + (__observability_access_of_files if __observability_existing else __observability_receivers_of_files) }}"
+    secret_files: >-
+      {{ __observability_pull_secrets
+         + (__observability_access_of_files if __observability_existing else __observability_config.secret_files) }}
     timeout: "{{ observability_timeout }}"

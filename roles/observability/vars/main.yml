@@ -165,13 +165,6 @@ __observability_receivers_of_store: >-
         }) -%}
   {%- endfor -%}
   {{ items }}
-__observability_receivers_of_files: >-
-  {%- set items = [] -%}
-  {%- for item in __observability_config.secrets if item.file -%}
-  {%-   set name = item.path | basename -%}
-  {%-   set _ = items.append({'name': 'receiver-' ~ name, 'key': name, 'path': item.file}) -%}
-  {%- endfor -%}
-  {{ items }}
 # Not needed if the nodes pull with their own permissions.
 __observability_pull_secrets: >-
   {%- set items = [] -%}
@@ -317,11 +310,13 @@ __observability_result_of:
     balanced: "{{ __observability_uncounted }}"
     otlp: "{{ __observability_otlp if 'otlp' in __observability_running else {} }}"
     targets: "{{ __observability_config.targets }}"
+    alerts_off: "{{ __observability_config.alerts_off }}"
     image: "{{ __observability_references.observability }}"
   aws/present:
     profile: "{{ __observability_profile }}"
     alarms: "{{ __observability_aws_prefix }}"
     topics: "{{ __observability_aws_notices.topics }}"
+    alerts_off: "{{ __observability_aws_config.alerts_off }}"
     log_groups: "{{ __observability_aws_groups }}"
     otlp: "{{ __observability_aws_otlp }}"
     cloudwatch:
@@ -338,6 +333,7 @@ __observability_result_of:
     login: {username: "{{ __observability_user }}", namespace: "{{ observability_store_namespace }}", secret: "{{ __observability_secret }}"}
     otlp: "{{ __observability_otlp }}"
     targets: "{{ __observability_config.targets }}"
+    alerts_off: "{{ __observability_config.alerts_off }}"
     balanced: "{{ __observability_uncounted }}"
     image: "{{ __observability_references.observability }}"
     backups:

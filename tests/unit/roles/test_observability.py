@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import receivers
 from support import eks_policies
 from support.pod_security import violations
 from support.roles import variable
@@ -29,6 +30,8 @@ CONFIG: dict[str, Any] = {
     "alertmanager": {},
     "secrets": [],
     "targets": [],
+    "alerts_off": [],
+    "secret_files": [],
     "metrics_server": True,
 }
 WITH_RECEIVERS = CONFIG | {
@@ -196,9 +199,8 @@ def test_alertmanager_runs_only_for_receivers_and_reads_their_secrets_from_files
     mounted = [source["secret"]["items"][0]["path"] for source in volumes["configuration"]["projected"]["sources"][1:]]
     assert [f"/etc/alertmanager/{path}" for path in mounted] == [secret["path"] for secret in WITH_RECEIVERS["secrets"]]
     assert [item["secret"] for item in render("__observability_deliveries", __observability_config=WITH_RECEIVERS)] == ["front", "receiver-team"]
-    assert render("__observability_receivers_of_files", __observability_config=WITH_RECEIVERS) == [
-        {"name": "receiver-mail", "key": "mail", "path": "/srv/mail"}
-    ]
+    files = receivers.secret_files(receivers.Secret(**secret) for secret in WITH_RECEIVERS["secrets"])
+    assert files == [{"name": "receiver-mail", "key": "mail", "path": "/srv/mail"}]
 
 
 def test_autoscalers_work_in_every_profile() -> None:

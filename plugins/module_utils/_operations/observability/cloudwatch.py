@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import groupby
 from typing import Any
 
@@ -24,6 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.obser
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import PAGE, RUNBOOKS, TICKET, Rule
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import Service
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.objectives import LEAST, Burn, Limit
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.tuning import Tuning, Tunings
 
 _MINUTE, _DAY = 60, 86_400
 # A query costs by the samples that it reads, so those that look far back run less often: each reads a few million samples a month.
@@ -64,6 +65,11 @@ class Alarm:
     description: str
     metric: Metric | None = None
 
+    @property
+    def alert(self) -> str:
+        """Several alarms of one alert have a suffix."""
+        return self.name.partition("-")[0]
+
 
 @dataclass(frozen=True)
 class Cluster:
@@ -76,6 +82,14 @@ class Cluster:
 def alarms(services: Iterable[Service], cluster: Cluster, load_balancer: str) -> list[Alarm]:
     """Return all alarms. ``load_balancer``: ARN of the Application Load Balancer of the services; "" if they have none."""
     return [*_on_objects(cluster), _on_silence(cluster), *(_on_requests(services, load_balancer) if load_balancer else ())]
+
+
+def tuned(built_in: Iterable[Alarm], tunings: Tunings) -> Iterator[Alarm]:
+    for alarm in built_in:
+        tuning = tunings.get(alarm.alert, Tuning())
+        if tuning.keeps(alarm.alert, alarm.severity):
+            pending = alarm.pending if tuning.seconds is None else tuning.seconds
+            yield replace(alarm, severity=tuning.severity or alarm.severity, pending=pending)
 
 
 # -- Kubernetes' objects

@@ -5,13 +5,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from functools import partial
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import refusal
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, Option, SettingsLike
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import tuning
 
+_ALERTS = "observability_alerts"
 _SCRAPED = ("ingress", "postgres", *SERVERS, "release")
 """The roles with the input ``<role>_scrape_namespaces``, whose default is the namespace observability."""
 
@@ -59,9 +63,20 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
             yield f"{setting}.secret names no secret with a value of yours: add {{name: <that name>, own: true}} to slipway_secrets"
 
 
+def mistakes(settings: SettingsLike) -> list[str]:
+    read = partial(tuning.read, where=_ALERTS, on_aws=settings.observer == "aws")
+    return refusal(read, settings.own[_ALERTS])
+
+
 _INPUTS: Mapping[str, Option] = {
     **{f"observability_{name}": {"like": f"observability_stack_info.{name}"} for name in ("prometheus", "loki", "otlp", "jaeger", "grafana")},
     "observability_receivers": {"like": "observability_config.receivers"},
     "observability_tolerations": {"like": "observability_cluster_info.tolerations"},
 }
-FEATURE = Feature(inputs=_INPUTS, conflicts=conflicts, view={"stack": view, "scrapers": scrapers})
+FEATURE = Feature(
+    inputs=_INPUTS,
+    reads={_ALERTS: {}},
+    mistakes=mistakes,
+    conflicts=conflicts,
+    view={"stack": view, "scrapers": scrapers},
+)

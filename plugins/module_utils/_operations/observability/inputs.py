@@ -13,6 +13,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.network import METRICS_PORT
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import tuning
 
 LABEL = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 """Name of a Kubernetes object."""
@@ -72,6 +73,7 @@ class MonitoredEnvironment:
     verify_kubelets: bool = False
     sleeps: bool = False
     grpc_hosts: tuple[str, ...] = ()
+    tunings: tuning.Tunings = field(default_factory=dict)
 
     @property
     def routed(self) -> str:
@@ -104,6 +106,7 @@ def monitored(params: Mapping[str, Any]) -> MonitoredEnvironment:
         verify_kubelets=bool(params.get("verify_kubelets")),
         sleeps=bool(params.get("sleeps")),
         grpc_hosts=tuple(each["host"] for each in calls if each["path"] == "/"),
+        tunings=tuning.read(params.get("alerts") or {}, "alerts"),
     )
 
 

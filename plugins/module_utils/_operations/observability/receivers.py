@@ -35,7 +35,19 @@ _TAKES: Takes = {
     "webhook": (("url",), ("secret", *_SECRET_URL)),
     "email": (("to", "from", "smarthost"), ("username", "secret")),
     "pagerduty": (("secret",), ("url",)),
+    "slack": (("url",), _SECRET_URL),
 }
+# Labels are text of others, and Slack reads <!channel> as a mention (api.slack.com/reference/surfaces/formatting).
+_ESCAPED = 'reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;"'
+_SLACK_HEADING = 'printf "[%s] %s %s" (toUpper .Status) .GroupLabels.alertname .CommonLabels.environment'
+_SLACK_TITLE = f"{{{{ {_SLACK_HEADING} | {_ESCAPED} }}}}"
+_SLACK_TEXT = (
+    "{{ range .Alerts }}"
+    f'{{{{ printf "%s: %s" .Status (or .Annotations.summary .Labels.alertname) | {_ESCAPED} }}}}\n'
+    f"{{{{ with .Annotations.description }}}}{{{{ . | {_ESCAPED} }}}}\n{{{{ end }}}}"
+    f"{{{{ with .Annotations.runbook }}}}See {{{{ . | {_ESCAPED} }}}}\n{{{{ end }}}}"
+    "{{ end }}"
+)
 # These alerts of the platform say less than another one that fires, too. The label alertgroup keeps apart those of teams with the same names.
 _GRADED: Config = {
     "source_matchers": ['alertname=~"VolumeAlmostFull|ErrorBudgetBurn|LatencyBudgetBurn"', f'severity="{PAGE}"'],
@@ -86,13 +98,19 @@ def secrets(receivers: Sequence[Values]) -> list[Secret]:
     return [each for each in found if each.secret or each.file]
 
 
+def secret_files(mounted: Iterable[Secret]) -> list[dict[str, str]]:
+    """Return the secrets that are files of the controller, as ``k8s_apply`` takes them."""
+    by_key = {secret.path.rpartition("/")[2]: secret.file for secret in mounted if secret.file}
+    return [{"name": f"receiver-{key}", "key": key, "path": file} for key, file in by_key.items()]
+
+
 def exposed(receivers: Sequence[Values]) -> list[str]:
     """Return a warning for each webhook whose address has the form of a credential."""
     return [
         f"receivers[{index}] ({item['name']}): `url` is a credential, and each reader of the cluster sees it; "
         "store it as a secret, and name that in `url_secret`"
         for index, item in enumerate(receivers)
-        if item["type"] == "webhook" and detector.shape(item["url"] or "")
+        if item["url"] and (item["type"] == "slack" or (item["type"] == "webhook" and detector.shape(item["url"])))
     ]
 
 
@@ -129,7 +147,7 @@ def _route(name: str, severity: str, paged: bool) -> Config:
 
 
 def _receiver(item: Values) -> Config:
-    create = {"webhook": _webhook, "email": _email, "pagerduty": _pagerduty}[item["type"]]
+    create = {"webhook": _webhook, "email": _email, "pagerduty": _pagerduty, "slack": _slack}[item["type"]]
     # A heartbeat that ends is no news for its receiver: the silence is.
     return {"name": item["name"], f"{item['type']}_configs": [{"send_resolved": not item["heartbeat"], **create(item)}]}
 
@@ -146,6 +164,12 @@ def _email(item: Values) -> Config:
 
 def _pagerduty(item: Values) -> Config:
     return {"routing_key_file": _path(item), **({"url": item["url"]} if item["url"] else {})}
+
+
+def _slack(item: Values) -> Config:
+    """An incoming webhook belongs to one channel."""
+    address = {"api_url": item["url"]} if item["url"] else {"api_url_file": _url_path(item)}
+    return {**address, "title": _SLACK_TITLE, "fallback": _SLACK_TITLE, "text": _SLACK_TEXT}
 
 
 def _path(item: Values) -> str:
@@ -188,6 +212,8 @@ def _fault(item: Values, takes: Takes) -> str:
     given |= {"url"} if given & {*_SECRET_URL} else set()
     if item["secret"] and item["secret_file"]:
         return "both `secret` and `secret_file` are given; keep one"
+    if item["type"] == "slack" and "url" not in given:
+        return "a receiver of type slack needs `url_secret` or `url_file`, with the address of an incoming webhook"
     if missing := [key for key in required if key not in given]:
         return f"a receiver of type {item['type']} needs `{missing[0]}`" + (" or `secret_file`" if missing[0] == "secret" else "")
     if foreign := sorted(given - {*required, *optional}):

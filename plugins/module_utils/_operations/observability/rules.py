@@ -11,7 +11,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import OBSERVABILITY, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import read_one
-from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, asleep, backups, expression, objectives
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import alerts, asleep, backups, expression, objectives, tuning
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.inputs import MonitoredEnvironment
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.scrape import Target
 
@@ -32,12 +32,18 @@ def files(monitored: MonitoredEnvironment, targets: Iterable[Target], own: Mappi
         CERTIFICATES.name: _certificates(),
         **({"objectives.rules.yml": {"groups": groups}} if groups else {}),
         **({"backups.rules.yml": {"groups": [backups.group(monitored.backups)]}} if monitored.backups else {}),
-        **own,
     }
+    tuned = {name: tuning.groups(content["groups"], monitored.tunings) for name, content in found.items()}
+    found = {**{name: {"groups": groups} for name, groups in tuned.items() if groups}, **own}
     if monitored.sleeps:
         found = {name: {"groups": [asleep.muted(group, monitored.namespace) for group in content["groups"]]} for name, content in found.items()}
     taken: set[str] = set()
     return {name: {"groups": [_labelled(_apart(group, name, taken), monitored.environment) for group in content["groups"]]} for name, content in found.items()}
+
+
+def alert_names(rule_files: Iterable[Config]) -> set[str]:
+    groups = (group for content in rule_files for group in content["groups"])
+    return {rule["alert"] for group in groups for rule in group["rules"] if "alert" in rule}
 
 
 def is_read(metric: str) -> bool:

@@ -30,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.obser
     rules,
     scrape,
     start_page,
+    tuning,
     vmalert,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.receivers import Secret
@@ -48,10 +49,12 @@ class Result:
     start_page: dict[str, str]
     alertmanager: dict[str, Any]
     secrets: list[Secret]
+    secret_files: list[dict[str, str]]
     targets: list[Target]
     metrics_server: bool
     warnings: list[str]
     objects: list[dict[str, Any]] = field(default_factory=list)
+    alerts_off: list[str] = field(default_factory=list)
 
     @property
     def changed(self) -> bool:
@@ -68,7 +71,9 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
     files = rules.files(monitored, targets, own.rules)
     alerts = [(rule["alert"], rule["labels"].get("severity", "")) for group in own.groups for _, rule in group.rules() if "alert" in rule]
     untaken = receivers.untaken(params["receivers"], alerts, watched=monitored.environment in ("local", "local-stage", "local-prod"))
-    doubts = [*own.warnings, *_of_objectives(monitored)]
+    built_in = rules.alert_names(content for name, content in files.items() if name not in own.rules)
+    doubts = [*own.warnings, *_of_objectives(monitored), *tuning.without_effect(monitored.tunings, built_in)]
+    mounted = receivers.secrets(params["receivers"])
     result = Result(
         scrape=scrape.configuration(monitored, of_monitors),
         rules=files,
@@ -78,10 +83,12 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
         | {f"{each.name}.json": each.model for each in own.exports},
         start_page=start_page.files(monitored),
         alertmanager=receivers.configuration(params["receivers"]),
-        secrets=receivers.secrets(params["receivers"]),
+        secrets=mounted,
+        secret_files=receivers.secret_files(mounted),
         targets=targets,
         metrics_server=params["metrics_server"] is None or _wants_metrics_server(client, params, progress),
         warnings=[*doubts, *own.unshown, *ignored, *untaken, *receivers.exposed(params["receivers"])],
+        alerts_off=tuning.switched_off(monitored.tunings),
     )
     if params["stack"] is None:
         return result
@@ -155,6 +162,7 @@ class CloudWatch:
     target_groups: dict[str, str]
     subscriptions: dict[str, list[dict[str, str]]]
     warnings: list[str]
+    alerts_off: list[str]
     changed: bool = False
 
 
@@ -169,18 +177,22 @@ def cloudwatch_config(params: dict[str, Any], check_mode: bool, progress: Progre
     dumps = (database.get("psql") or {}).get("namespace", "") if database.get("instance_arn") else ""
     jobs = [f"{name}-{process}" for name, service in params["services"].items() for process in service.get("processes") or ()]
     shown = services if namespace else ()
+    tunings = tuning.read(params["alerts"], "alerts", on_aws=True)
+    built_in = [
+        *cloudwatch.alarms(services, cluster, balancer),
+        *(cloudwatch.on_backups(cluster, backups, namespace, dumps, jobs) if backups else ()),
+        *cloudwatch_resources.on_database(database),
+        *cloudwatch_resources.on_certificate(params["certificate"]),
+    ]
     return CloudWatch(
-        alarms=[
-            *cloudwatch.alarms(services, cluster, balancer),
-            *(cloudwatch.on_backups(cluster, backups, namespace, dumps, jobs) if backups else ()),
-            *cloudwatch_resources.on_database(database),
-            *cloudwatch_resources.on_certificate(params["certificate"]),
-        ],
+        alarms=list(cloudwatch.tuned(built_in, tunings)),
+        alerts_off=tuning.switched_off(tunings),
         dashboards={service.name: cloudwatch_boards.body(service, services, cluster, namespace, balancer) for service in shown},
         target_groups={service.name: cloudwatch_boards.target_groups(namespace, service) for service in shown},
         subscriptions=cloudwatch.subscriptions(params["receivers"]),
         warnings=[
             *unread,
+            *tuning.without_effect(tunings, {alarm.alert for alarm in built_in}),
             *cloudwatch_resources.warnings(database),
             *receivers.untaken(params["receivers"], ()),
             *(warning for service in services for warning in objectives.warnings(service)),

@@ -20,6 +20,7 @@
     database: "{{ observability_database }}"
     backups: "{{ observability_backups }}"
     services: "{{ observability_services }}"
+    alerts: "{{ observability_alerts }}"
     receivers: "{{ observability_receivers }}"
   register: __observability_aws_config
 

@@ -13,7 +13,16 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs as stores
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring.metrics import Metrics
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sns import ensure as sns
-from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, State, configured, failed, fallback, proven, unknown
+from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import (
+    Fact,
+    State,
+    configured,
+    failed,
+    fallback,
+    passed_over,
+    proven,
+    unknown,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records import saved
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import Records, Service
 from ansible_collections.slipway.platform.plugins.module_utils._operations.verify import alert
@@ -184,7 +193,13 @@ def _aws_alerts(records: Records, watch: CloudWatch) -> Iterator[Fact]:
         yield failed(records, "its alarms reach nobody", _RECEIVER)
 
 
+def alerts(records: Records) -> Iterator[Fact]:
+    """Switching an alert off is a decision of the team, so it fails nothing. The answer names it."""
+    if names := _made(records).get("alerts_off"):
+        yield passed_over(", ".join(names), "switched off by observability_alerts")
+    yield from _by_provider(_alerts, _aws_alerts)(records)
+
+
 logs = _by_provider(_logs, _collected("logged_after_seconds"))
 metrics = _by_provider(_metrics, _collected("counted_after_seconds"))
 dashboards = _by_provider(_dashboards, _aws_dashboards)
-alerts = _by_provider(_alerts, _aws_alerts)

@@ -436,3 +436,11 @@ def test_without_an_inventory_no_judge_answers() -> None:
 
 def test_the_probes_are_checks_of_verify() -> None:
     assert PROBES.keys() - set(request.CHECKS) == {"alert"}
+
+
+@pytest.mark.parametrize("made", [OURS, ON_AWS])
+def test_the_alerts_that_are_off_are_named_and_fail_nothing(world: World, made: dict[str, Any]) -> None:
+    world.results["observability"] = {**made, "alerts_off": ["NodeSaturated", "PodPending"]}
+    found = world.answer("alerts")
+    assert found.state is CONFIGURED
+    assert "NodeSaturated, PodPending (switched off by observability_alerts)" in found.coverage.unexamined

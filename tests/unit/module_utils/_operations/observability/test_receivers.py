@@ -145,3 +145,20 @@ def test_a_credential_in_a_plain_address_gives_a_warning() -> None:
     (warning,) = receivers.exposed([receiver("a"), receiver("chat", type="webhook", url=CHAT)])
     assert warning.startswith("receivers[1] (chat)")
     assert "slack" not in warning
+
+
+def test_slack_reads_its_address_from_the_mounted_secret() -> None:
+    given = [receiver("chat", type="slack", url_secret="slack-url")]
+    config, [secret] = receivers.configuration(given), receivers.secrets(given)
+    [slack] = config["receivers"][1]["slack_configs"]
+    assert (slack["api_url_file"], slack["send_resolved"], secret.secret) == (secret.path, True, "slack-url")
+    assert reached(config, alertname="PodPending", severity="ticket") == ["chat"]
+    assert receivers.exposed(given) == []
+
+
+def test_the_address_of_slack_is_a_credential() -> None:
+    [warning] = receivers.exposed([receiver("chat", type="slack", url="https://chat.example.org/a")])
+    assert "url_secret" in warning
+    assert "example.org" not in warning
+    with pytest.raises(InvalidInput, match="needs `url_secret` or `url_file`"):
+        receivers.configuration([receiver("chat", type="slack", secret="slack-url")])
