@@ -45,6 +45,7 @@
       - balancer.yml: "{{ slipway.opening.balancer }}"
       # If the cluster does not answer yet, the role ingress checks it later.
       - gateway.yml: "{{ slipway.opening.gateway and __slipway_lease.held | default(true) }}"
+      - claims.yml: "{{ slipway.opening.claims }}"
       - secret_values.yml: "{{ slipway.opening.secrets | length > 0 }}"
       - backup_key.yml: "{{ slipway.opening.backup_key }}"
       - estimate.yml: "{{ slipway.opening.estimate }}"

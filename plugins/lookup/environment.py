@@ -11,6 +11,7 @@ description:
   - Reads the settings of the inventory and the results of the roles that have run, and returns the values that the playbooks derive from them.
   - The value is computed at each use, so it always includes the results of the roles that ran before.
   - With the term V(prerequisites), it returns that option of M(slipway.platform.preflight) instead.
+  - With the term V(claims), it returns the option C(wanted) of M(slipway.platform.aws_ownership).
 # Without this key, Ansible parses this text again at each use.
 options: {}
 """
@@ -36,7 +37,7 @@ from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import prerequisites
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import claims, prerequisites
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
 from ansible_collections.slipway.platform.plugins.plugin_utils._environment import EnvironmentLookup, once
 from ansible_collections.slipway.platform.plugins.plugin_utils._started import started
@@ -48,6 +49,10 @@ class LookupModule(EnvironmentLookup):
             value = partial(self._if_known, variables)
             listed = prerequisites.of(self.environment(variables), self.this_run(variables), value)
             return [[asdict(prerequisite) for prerequisite in listed]]
+
+        if list(terms) == ["claims"]:
+            value = partial(self._if_known, variables)
+            return [claims.of(self.environment(variables), self.this_run(variables), value)]
 
         def derived() -> dict[str, Any]:
             run = self.this_run(variables)

@@ -88,6 +88,14 @@ options:
     type: list
     elements: str
     default: []
+  only_own:
+    description:
+      - Whether to keep what only seems to belong to the environment. Slipway's roles and playbooks always set it.
+      - O(clusters) then count only if they are or were Slipway's, and never for a VPC or its subnets and gateways.
+      - A group of O(log_groups) that is not Slipway's is in RV(kept).
+    type: bool
+    default: false
+    version_added: 0.1.0
   timeout:
     description: Timeout of each stage, in seconds.
     type: int

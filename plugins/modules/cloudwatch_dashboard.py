@@ -15,6 +15,7 @@ description:
 extends_documentation_fragment:
   - slipway.platform.aws
   - slipway.platform.aws.tags
+  - slipway.platform.aws.own
   - slipway.platform.controller
 options:
   prefix:

@@ -194,6 +194,7 @@ options:
 extends_documentation_fragment:
   - slipway.platform.aws
   - slipway.platform.aws.tags
+  - slipway.platform.aws.own
   - slipway.platform.controller
 attributes:
   check_mode:

@@ -110,11 +110,22 @@ class Environment:
     def teardown(self, *arguments: str, **more: Any) -> subprocess.CompletedProcess[str]:
         return self.run(CHECKOUT / "teardown.yml", *arguments, **more)
 
-    def run(self, playbook: Path, *arguments: str, until: Callable[[], bool] | None = None, **extra: Any) -> subprocess.CompletedProcess[str]:
-        """``until``: when the run is killed. A minute of AWS passes between two looks of the controller."""
+    def run(
+        self,
+        playbook: Path,
+        *arguments: str,
+        until: Callable[[], bool] | None = None,
+        code: Path = CHECKOUT,
+        **extra: Any,
+    ) -> subprocess.CompletedProcess[str]:
+        """``until``: when the run is killed. ``code``: the checkout that runs.
+
+        A minute of AWS passes between two looks of the controller.
+        """
         given = {"slipway_state_dir": str(self.state_dir), "slipway_environment": self.called, "slipway_namespace": self.namespace}
         given |= {"slipway_secrets": [{"name": "session"}], **extra}
         environ = {**self.aws.environ, "TMPDIR": str(self.folder)}  # what a killed run leaves
+        environ["ANSIBLE_CONFIG"] = str(code / "ansible.cfg")
 
         def meanwhile() -> bool:
             if until and until():
@@ -124,7 +135,7 @@ class Environment:
             self.aws.clock.advance(60)
             return False
 
-        return ansible_playbook("-i", CHECKOUT / self.name, playbook, *arguments, extra=given, environ=environ, meanwhile=meanwhile, seconds=600)
+        return ansible_playbook("-i", code / self.name, playbook, *arguments, extra=given, environ=environ, meanwhile=meanwhile, seconds=600)
 
 
 @contextmanager

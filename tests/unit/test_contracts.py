@@ -288,6 +288,17 @@ def test_a_play_says_how_aws_is_reached_if_it_reaches_aws(path: Path) -> None:
             assert says == bool(reached), f"{path.name} reaches AWS by {sorted(reached)}: its region and profile are in module_defaults then, and else not"
 
 
+@for_all(sorted([*ROLES.glob("*/tasks/**/*.yml"), *(CHECKOUT / "playbooks/tasks").rglob("*.yml")]))
+def test_our_tasks_change_only_our_own_in_aws(path: Path) -> None:
+    in_aws = {f"slipway.platform.{name}": name for name in members("aws")}
+    for task in tasks_of(path):
+        for key in in_aws.keys() & task.keys():
+            finds_by_tags = in_aws[key] == "security_group" and "vpc_id" not in task[key]
+            if "only_own" in documented.options(in_aws[key]) and not finds_by_tags:
+                assert task[key].get("only_own") is True, f"{task['name']}: add only_own: true"
+                assert "tags" in task[key] or in_aws[key] == "aws_sweep", f"{task['name']}: add the tags of the owner"
+
+
 def test_the_playbooks_know_every_image_that_roles_bring() -> None:
     files = [file for folder in ("tasks", "vars") for file in ROLES.glob(f"*/{folder}/**/*.yml")]
     brought = {name for file in files for name in re.findall(r"^ +repository: (slipway/\S+)$", file.read_text(), re.MULTILINE)}

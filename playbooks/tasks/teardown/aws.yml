@@ -23,6 +23,9 @@
       {{ __teardown_cluster.problems | join('; ') | slipway.platform.printable }}
     quiet: true
 
+- name: Check that the cluster is not another environment's
+  ansible.builtin.import_tasks: ../claims.yml
+
 - name: Create a folder for a temporary kubeconfig
   ansible.builtin.tempfile:
     state: directory

@@ -25,6 +25,7 @@
     log_groups: "{{ __teardown.log_groups }}"
     aliases: "{{ __teardown.aliases }}"
     keep: "{{ __teardown.keep }}"
+    only_own: true
   check_mode: true
   changed_when: __teardown_looks.left | length > 0 and ansible_check_mode
   loop: "{{ __teardown.environments }}"
@@ -36,6 +37,8 @@
     state: absent
     final_snapshot: "{{ not __teardown_purge }}"
     lift_deletion_protection: true
+    tags: "{{ slipway.tags }}"
+    only_own: true
   check_mode: true
   changed_when: false # the shown list includes it
   register: __teardown_database

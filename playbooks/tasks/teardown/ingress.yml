@@ -9,6 +9,6 @@
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
     ingress_hostnames: "{{ slipway.hosts }}"
     ingress_tags: "{{ slipway.tags }}"
-    ingress_balancers: "{{ __teardown_looks.results | map(attribute='addresses') | flatten }}"
+    ingress_balancers: "{{ __teardown.balancers }}"
     ingress_route_namespaces: "{{ slipway.route_namespaces }}"
     ingress_dns_context: "{{ slipway.dns.context }}"

@@ -95,10 +95,9 @@
   slipway.platform.aws_sweep:
     clusters: "{{ __teardown.clusters }}"
     aliases: "{{ __teardown.aliases }}"
-    keep: "{{ __teardown_all_but_names }}"
-  vars:
-    __slipway_deletes: true
-    __teardown_all_but_names: "{{ __teardown_looks.results | map(attribute='found') | flatten | map(attribute='kind') | difference(['alias record']) }}"
+    keep: "{{ __teardown.all_but_aliases }}"
+    only_own: true
+  vars: {__slipway_deletes: true}
   when: not __teardown.reached and __teardown.aliases | length > 0
 
 # For a gateway that has stayed, external-dns kept its records until the routes went.
@@ -118,6 +117,7 @@
     secrets_prefix: "slipway/{{ slipway_environment }}"
     secrets_cluster: "{{ eks_name }}"
     secrets_operator_namespace: "{{ slipway.namespaces.operator }}"
+    secrets_tags: "{{ slipway.tags }}"
     secrets_recovery_days: "{{ 0 if __teardown_purge else 30 }}"
   when: not slipway.secret_provider.mirrored
 
@@ -152,7 +152,8 @@
     tasks_from: aws/absent.yml
   vars:
     observability_environment: "{{ slipway_environment }}"
-    observability_cluster: "{{ slipway.observability_cluster | combine({'namespaces': []} if __teardown.takes_cluster else {}) }}"
+    observability_tags: "{{ slipway.tags }}"
+    observability_cluster: "{{ __teardown.observed_cluster }}"
   when: cluster_provider == 'eks'
 
 - name: Remove the environment's results from the cluster
@@ -190,6 +191,7 @@
     name: slipway.platform.registry
   vars:
     registry_state: absent
+    registry_tags: "{{ slipway.registry_tags }}"
     registry_purge: "{{ __teardown_purge }}"
     registry_repositories: "{{ slipway.possible_repositories }}"
   when: not __teardown.registry_stays
@@ -208,6 +210,7 @@
     log_groups: "{{ __teardown.log_groups }}"
     aliases: "{{ __teardown.aliases }}"
     keep: "{{ __teardown.keep }}"
+    only_own: true
   loop: "{{ __teardown.environments }}"
   register: __teardown_last
 

@@ -4,6 +4,8 @@
     cluster: "{{ eks_name }}"
     nodegroups: "{{ __eks_names_of_nodegroups }}"
     state: absent
+    tags: &tags "{{ __eks_tags }}"
+    only_own: true
   when: eks_nodes == 'managed'
   vars: {__slipway_deletes: true}
 
@@ -12,7 +14,7 @@
     name: "{{ eks_name }}"
     state: absent
     unprotect: true
-    tags: "{{ __eks_tags }}"
+    tags: *tags
     timeout: "{{ eks_timeout }}"
   vars: {__slipway_deletes: true}
 
@@ -24,6 +26,7 @@
       - /aws/otel/containerinsights/{{ eks_name }}/
       - /aws/cwagent/{{ eks_name }}/
       - /aws/containerinsights/{{ eks_name }}/
+    only_own: true
   vars: {__slipway_deletes: true}
 
 - name: Remove the file system of shared volumes, or only the way to it
@@ -31,6 +34,8 @@
     name: "{{ eks_name }}"
     state: absent
     keep_data: "{{ eks_keep_data }}"
+    tags: *tags
+    only_own: true
   vars: {__slipway_deletes: true}
 
 # AWS deletes the network interfaces of load balancers some minutes after the load balancers.
@@ -47,19 +52,25 @@
 
 - name: Remove the IAM roles
   slipway.platform.iam_role:
-    roles: "{{ __eks_names_of_roles }}"
+    roles: "{{ __eks_roles }}"
     state: absent
+    tags: *tags
+    only_own: true
   vars: {__slipway_deletes: true}
 
 - name: Schedule the deletion of the KMS key
   slipway.platform.kms_key:
     keys: [{alias: "alias/{{ eks_name }}-secrets"}]
     state: absent
+    tags: *tags
+    only_own: true
 
 - name: Remove the logs
   slipway.platform.log_group:
     groups: [{name: "/aws/eks/{{ eks_name }}/cluster"}]
     state: absent
+    tags: *tags
+    only_own: true
   vars: {__slipway_deletes: true}
 
 - name: Remove the kubeconfig

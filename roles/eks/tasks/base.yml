@@ -22,6 +22,7 @@
     subnets: "{{ __eks_vpc.private_subnets.values() | list }}"
     security_groups: ["{{ __eks_vpc.security_groups[__eks_shared_group.name] }}"]
     tags: "{{ __eks_tags }}"
+    only_own: true
   when: eks_shared_storage
   register: __eks_shared
 
@@ -29,7 +30,17 @@
   slipway.platform.iam_role:
     roles: "{{ __eks_roles }}"
     tags: "{{ __eks_tags }}"
+    only_own: true
   register: __eks_iam
+
+# Before the key: once that exists, a group without tags counts as one that EKS has created for this cluster.
+- name: Ensure the log group and its retention
+  slipway.platform.log_group:
+    groups:
+      - name: /aws/eks/{{ eks_name }}/cluster
+        retention: "{{ eks_log_retention_days }}"
+    tags: "{{ __eks_tags }}"
+    only_own: true
 
 - name: Ensure the KMS key for Secrets
   slipway.platform.kms_key:
@@ -38,11 +49,5 @@
         description: Secrets of the cluster {{ eks_name }}
         rotation: true
     tags: "{{ __eks_tags }}"
+    only_own: true
   register: __eks_kms
-
-- name: Ensure the log group and its retention
-  slipway.platform.log_group:
-    groups:
-      - name: /aws/eks/{{ eks_name }}/cluster
-        retention: "{{ eks_log_retention_days }}"
-    tags: "{{ __eks_tags }}"

@@ -7,6 +7,7 @@
     nodegroups: "{{ __eks_nodegroups }}"
     tags: "{{ __eks_tags }}"
     timeout: "{{ eks_timeout }}"
+    only_own: true
   when: eks_nodes == 'managed'
   register: __eks_groups
 
@@ -18,6 +19,7 @@
     upgrades: "{{ eks_addon_upgrades }}"
     tags: "{{ __eks_tags }}"
     timeout: "{{ eks_timeout }}"
+    only_own: true
 
 - name: Upgrade the node groups to the cluster's version
   slipway.platform.eks_nodegroup:
@@ -26,6 +28,7 @@
     nodegroups: "{{ __eks_late_nodegroups }}"
     tags: "{{ __eks_tags }}"
     timeout: "{{ eks_timeout }}"
+    only_own: true
   when: __eks_late_nodegroups | length > 0
 
 - name: Apply the storage class of shared volumes

@@ -9,7 +9,7 @@
     subnets: [(known after apply), (known after apply)]
     endpoint: "{{ __eks_endpoint }}"
     service_cidr: "{{ eks_service_cidr }}"
-    tags: "{{ __eks_tags }}"
+    tags: &tags "{{ __eks_tags }}"
   check_mode: true
   changed_when: false
   diff: false
@@ -51,6 +51,8 @@
     cluster_version: "{{ eks_version }}"
     addons: "{{ __eks_addons_without_roles }}"
     upgrades: "{{ eks_addon_upgrades }}"
+    tags: *tags
+    only_own: true
   check_mode: true
   changed_when: false
   diff: false
@@ -60,6 +62,8 @@
     cluster: "{{ eks_name }}"
     cluster_version: "{{ eks_version }}"
     nodegroups: "{{ [__eks_later] | product(eks_nodegroups) | map('list') | map('combine') | list }}"
+    tags: *tags
+    only_own: true
   vars:
     __eks_later: {role_arn: (known after apply), subnets: [(known after apply)]}
   when: eks_nodes == 'managed'

@@ -196,7 +196,6 @@ __eks_late_nodegroups: >-
   {{ items }}
 
 __eks_names_of_nodegroups: "{{ eks_nodegroups | map('dict2items') | map('selectattr', 'key', 'equalto', 'name') | map('items2dict') | list }}"
-__eks_names_of_roles: "{{ __eks_roles | map('dict2items') | map('selectattr', 'key', 'equalto', 'name') | map('items2dict') | list }}"
 
 # In a new cluster, the identity that runs this role has no access without an entry. Its entry comes last, so that the others are numbered as in eks_access.
 __eks_entries: >-

@@ -23,6 +23,7 @@
         names: "{{ ingress_hostnames }}"
         targets: "{{ (__ingress_there.addresses | default([])) + ingress_balancers }}"
     keep: [record elsewhere]
+    only_own: true
   when: ingress_provider == 'aws'
   vars: {__slipway_deletes: true}
 

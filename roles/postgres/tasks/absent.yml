@@ -16,13 +16,15 @@
         keep_automated_backups: "{{ postgres_keep_data }}"
         lift_deletion_protection: true
         timeout: "{{ postgres_rds_timeout }}"
+        tags: &tags "{{ postgres_tags }}"
+        only_own: true
       register: __postgres_removed
       vars: {__slipway_deletes: true}
 
     - name: Remove the security group
       slipway.platform.security_group:
         security_groups: [{name: "{{ postgres_name }}-database"}]
-        tags: "{{ postgres_tags }}"
+        tags: *tags
         state: absent
       vars: {__slipway_deletes: true}
 
@@ -30,6 +32,8 @@
       slipway.platform.log_group:
         groups: "{{ __postgres_log_groups }}"
         state: absent
+        tags: *tags
+        only_own: true
       when: postgres_log_exports | length > 0
       vars: {__slipway_deletes: true}
 
@@ -38,4 +42,6 @@
       slipway.platform.kms_key:
         keys: [{alias: "{{ postgres_name }}-database"}]
         state: absent
+        tags: *tags
+        only_own: true
       when: not postgres_keep_data and postgres_kms_key | length == 0 and __postgres_removed.shared_with | length == 0

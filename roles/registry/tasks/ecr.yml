@@ -17,6 +17,7 @@
     force: "{{ registry_purge }}"
     keep_images: "{{ not registry_purge }}"
     tags: "{{ registry_tags }}"
+    only_own: true
 
 - name: Return the role's result
   ansible.builtin.set_fact:

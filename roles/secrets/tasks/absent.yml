@@ -14,12 +14,16 @@
         associations:
           - {namespace: "{{ secrets_operator_namespace }}", service_account: "{{ __secrets_operator }}"}
         state: absent
+        tags: &tags "{{ secrets_tags }}"
+        only_own: true
       vars: {__slipway_deletes: true}
 
     - name: Remove the IAM role
       slipway.platform.iam_role:
         roles: [{name: "{{ __secrets_role }}"}]
         state: absent
+        tags: *tags
+        only_own: true
       vars: {__slipway_deletes: true}
 
     - name: Delete the secrets
@@ -27,6 +31,8 @@
         secrets: "{{ __secrets_names_in_aws }}"
         state: absent
         recovery_days: "{{ secrets_recovery_days }}"
+        tags: *tags
+        only_own: true
       vars: {__slipway_deletes: true}
 
 - name: Delete the secrets on their server

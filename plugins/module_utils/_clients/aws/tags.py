@@ -17,6 +17,11 @@ def texts(tags: Mapping[str, Any]) -> dict[str, str]:
     return {str(key): str(value).lower() if isinstance(value, bool) else str(value) for key, value in tags.items()}
 
 
+def ours(tags: Mapping[str, str]) -> dict[str, str]:
+    """Return the tags that identify the owner of a resource."""
+    return {key: value for key, value in tags.items() if key.startswith(OURS)}
+
+
 def wanted(now: Mapping[str, str], tags: Mapping[str, str], purge: bool = False) -> dict[str, str]:
     """Return the tags that a resource should have. ``now``: its tags; ``purge``: remove tags of others, too, but never AWS's own."""
     kept = {key: value for key, value in now.items() if key.startswith(_AWS) or not (purge or key.startswith(OURS))}

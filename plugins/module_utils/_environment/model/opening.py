@@ -78,6 +78,7 @@ def _services(environment: Environment, run: Run, features: Mapping[str, Any]) -
         "gateway": settings.has_gateway and bool(features["gateway"]["kubeconfig"]) and not given.rollback,
         "balancer": bool(features["balancer_mistakes"]) and not run.rolls_back,
         "secrets": secrets if delivers and any(map(_needs_value, secrets)) else [],
+        "claims": settings.on_aws and not given.offline and (run.needs is None or run.promotes) and not run.rolls_back,
         # Other runs create nothing that costs money.
         "estimate": settings.on_aws and run.needs is None,
     }

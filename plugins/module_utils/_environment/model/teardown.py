@@ -112,10 +112,27 @@ class Teardown:
         hosts = [*self.environment.hosts, *self.environment.results.of("ingress").get("kept", ())]
         return [{**names, "names": hosts, "targets": self.seen.inside.get("addresses") or []}]
 
+    @property
+    def all_but_aliases(self) -> list[str]:
+        """Kinds that a sweep keeps if it removes only the DNS records."""
+        return sorted({item["kind"] for item in self.seen.items("found")} - {"alias record"})
+
+    @property
+    def balancers(self) -> list[str]:
+        """DNS names of the load balancers found in AWS."""
+        return [address for look in self.seen.looks for address in look.get("addresses") or ()]
+
+    @property
+    def observed_cluster(self) -> dict[str, Any]:
+        """The cluster for the role observability, which keeps the add-on if the cluster has namespaces."""
+        return self.environment.observability_cluster | ({"namespaces": []} if self.takes_cluster else {})
+
     def as_dict(self) -> dict[str, Any]:
         """Return all values that the playbook reads, as plain data."""
         names = ("takes_cluster", "unseen", "namespaces", "environments", "clusters", "log_groups", "keep", "registry_stays", "aliases", "pending", "listing")
-        return {**{name: getattr(self, name) for name in names}, "reached": self.seen.reached, "ending": self.ending()}
+        for_roles = ("all_but_aliases", "balancers", "observed_cluster")
+        values = {name: getattr(self, name) for name in (*names, *for_roles)}
+        return {**values, "reached": self.seen.reached, "ending": self.ending()}
 
     # --- lines for users
 
@@ -178,6 +195,7 @@ class Teardown:
             days = self.environment.settings.postgres_backup_days
             until = f" for {days} days after the removal of the database" if kind == "database backups" else ""
             because = f" ({item['because']})" if kind == "record elsewhere" else ""
+            because += " (not created by Slipway)" if kind == "log group" else ""
             name = arn.rpartition(":")[2].partition("/")[2] or arn.rpartition(":")[2]
             way = f"; remove it: {_REMOVE[kind].format(name=name, arn=arn)}" if kind in _REMOVE else ""
             yield f"- {kind} {_called(item)}{until}{because}{way}"

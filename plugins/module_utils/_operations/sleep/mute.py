@@ -12,6 +12,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.clie
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import ASLEEP
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release.admission import NOTHING
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch import ensure as cloudwatch
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.sleep_record import MARKER
 
 _AT_ONCE = 100  # names that DisableAlarmActions and EnableAlarmActions accept
@@ -35,13 +37,18 @@ def unmark(client: Client, namespace: str) -> None:
 
 @dataclass(frozen=True)
 class Alarms:
-    """The alarms of CloudWatch whose names begin with ``prefix``."""
+    """Our alarms of CloudWatch whose names begin with ``prefix``."""
 
     aws: Aws
     prefix: str
 
     def loud(self) -> list[str]:
-        return [each["AlarmName"] for each in self._listed() if each.get("ActionsEnabled", True)]
+        """If no alarm has our tags, an earlier release has created them all without."""
+        alarms = self._listed()
+        resources = self.aws.together(lambda alarm: cloudwatch.as_resource(self.aws, alarm), alarms)
+        tagged = {resource.name for resource in resources if Owner(only_own=True).owns(self.aws, resource)}
+        enabled = [alarm["AlarmName"] for alarm in alarms if alarm.get("ActionsEnabled", True)]
+        return [name for name in enabled if name in tagged or not tagged]
 
     def mute(self, names: Sequence[str]) -> None:
         self._call("disable_alarm_actions", names)

@@ -63,6 +63,7 @@
       slipway.platform.iam_role:
         roles: "{{ __ingress_dns_roles }}"
         tags: "{{ __ingress_dns_tags }}"
+        only_own: true
       register: __ingress_dns_iam
 
     - name: Assign the IAM role to external-dns
@@ -75,3 +76,4 @@
         tags: "{{ __ingress_dns_tags }}"
         purge: true
         purge_only: "{{ __ingress_dns_own_tags }}"
+        only_own: true

@@ -3,18 +3,24 @@
   slipway.platform.cloudwatch_alarm:
     prefix: "{{ __observability_aws_prefix }}"
     alarms: []
+    tags: "{{ observability_tags }}"
+    only_own: true
   vars: {__slipway_deletes: true}
 
 - name: Remove the dashboards
   slipway.platform.cloudwatch_dashboard:
     prefix: "{{ __observability_aws_boards }}"
     dashboards: {}
+    tags: "{{ observability_tags }}"
+    only_own: true
   vars: {__slipway_deletes: true}
 
 - name: Remove the topics
   slipway.platform.sns_topic:
     topics: [{name: "{{ __observability_aws_topics.page }}"}, {name: "{{ __observability_aws_topics.ticket }}"}]
     state: absent
+    tags: "{{ observability_tags }}"
+    only_own: true
   vars: {__slipway_deletes: true}
 
 # Other environments on the same cluster may still need the add-on. Logs stay until their retention ends, or until the cluster is removed.
@@ -24,6 +30,8 @@
     addons: [{name: "{{ __observability_aws_addon }}"}]
     state: absent
     timeout: "{{ observability_timeout }}"
+    tags: "{{ __observability_aws_tags }}"
+    only_own: true
   when: not __observability_aws_shared
   vars: {__slipway_deletes: true}
 
@@ -31,5 +39,7 @@
   slipway.platform.iam_role:
     roles: [{name: "{{ __observability_aws_role }}"}]
     state: absent
+    tags: "{{ __observability_aws_tags }}"
+    only_own: true
   when: not __observability_aws_shared
   vars: {__slipway_deletes: true}

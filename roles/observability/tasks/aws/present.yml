@@ -32,6 +32,7 @@
         trust: "{{ __observability_aws_trust }}"
         managed_policies: [CloudWatchAgentServerPolicy]
     tags: "{{ __observability_aws_tags }}"
+    only_own: true
   register: __observability_aws_iam
 
 # The agent would create these groups without a retention.
@@ -39,6 +40,7 @@
   slipway.platform.log_group:
     groups: "{{ __observability_aws_retentions }}"
     tags: "{{ __observability_aws_tags }}"
+    only_own: true
 
 - name: Ensure the EKS add-on that collects metrics, logs and traces
   slipway.platform.eks_addon:
@@ -52,6 +54,7 @@
         pod_identity: [{service_account: cloudwatch-agent, role_arn: "{{ __observability_aws_iam.roles[__observability_aws_role].arn }}"}]
     tags: "{{ __observability_aws_tags }}"
     timeout: "{{ observability_timeout }}"
+    only_own: true
 
 - name: Ensure the topics that send notices
   slipway.platform.sns_topic:
@@ -59,6 +62,7 @@
       - {name: "{{ __observability_aws_topics.page }}", subscriptions: "{{ __observability_aws_config.subscriptions.page }}"}
       - {name: "{{ __observability_aws_topics.ticket }}", subscriptions: "{{ __observability_aws_config.subscriptions.ticket }}"}
     tags: "{{ observability_tags }}"
+    only_own: true
   register: __observability_aws_notices
 
 - name: Ensure the alarms
@@ -66,9 +70,11 @@
     prefix: "{{ __observability_aws_prefix }}"
     alarms: "{{ __observability_aws_alarms }}"
     tags: "{{ observability_tags }}"
+    only_own: true
 
 - name: Ensure the dashboards
   slipway.platform.cloudwatch_dashboard:
     prefix: "{{ __observability_aws_boards }}"
     dashboards: "{{ __observability_aws_config.dashboards }}"
     tags: "{{ observability_tags }}"
+    only_own: true

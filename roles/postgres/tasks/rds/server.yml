@@ -9,13 +9,23 @@
           - {ports: ["{{ __postgres_port }}"], sources: "{{ postgres_network.security_groups }}", description: nodes}
         egress: []
     tags: "{{ postgres_tags }}"
+    only_own: true
   register: __postgres_group
+
+# Before the key: once that exists, a group without tags counts as one that RDS has created for this instance.
+- name: Ensure the log groups and their retention
+  slipway.platform.log_group:
+    groups: "{{ __postgres_log_groups }}"
+    tags: "{{ postgres_tags }}"
+    only_own: true
+  when: postgres_log_exports | length > 0
 
 - name: Ensure the KMS key of the database
   slipway.platform.kms_key:
     keys:
       - {alias: "{{ postgres_name }}-database", description: "The database {{ postgres_name }} and the password of its master user", rotation: true}
     tags: "{{ postgres_tags }}"
+    only_own: true
   register: __postgres_key
   when: postgres_kms_key | length == 0
 
@@ -25,14 +35,9 @@
     keys:
       - {alias: "{{ postgres_name }}-database", description: "The database {{ postgres_name }} and the password of its master user", rotation: true}
     tags: "{{ postgres_tags }}"
+    only_own: true
   register: __postgres_standby_key
   when: postgres_standby_region | length > 0
-
-- name: Ensure the log groups and their retention
-  slipway.platform.log_group:
-    groups: "{{ __postgres_log_groups }}"
-    tags: "{{ postgres_tags }}"
-  when: postgres_log_exports | length > 0
 
 - name: Ensure the RDS instance
   slipway.platform.rds_instance:
@@ -60,4 +65,5 @@
     apply_immediately: "{{ postgres_apply_immediately }}"
     tags: "{{ postgres_tags }}"
     timeout: "{{ postgres_rds_timeout }}"
+    only_own: true
   register: __postgres_instance

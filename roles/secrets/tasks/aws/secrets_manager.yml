@@ -7,12 +7,14 @@
   slipway.platform.secretsmanager_secret:
     secrets: "{{ __secrets_in_aws }}"
     tags: "{{ secrets_tags }}"
+    only_own: true
   register: __secrets_manager
 
 - name: Ensure the IAM role that reads these secrets
   slipway.platform.iam_role:
     roles: "{{ __secrets_roles }}"
     tags: "{{ secrets_tags }}"
+    only_own: true
   register: __secrets_iam
 
 - name: Assign the IAM role to the operator
@@ -23,3 +25,4 @@
         service_account: "{{ __secrets_operator }}"
         role_arn: "{{ __secrets_iam.roles[__secrets_role].arn }}"
     tags: "{{ secrets_tags }}"
+    only_own: true

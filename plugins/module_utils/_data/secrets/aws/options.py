@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.opti
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.content import FromFile, Generator
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import generator
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 _NAME = re.compile(r"[A-Za-z0-9/_+=.@-]{1,512}")  # CreateSecret, Name
 _SUFFIX = re.compile(r".*-[A-Za-z0-9]{6}")  # CreateSecret warns of names that end so, since ARNs do
@@ -57,6 +58,7 @@ class Request:
     present: bool = True
     recovery_days: int = 30
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -64,12 +66,13 @@ def request(params: Mapping[str, Any]) -> Request:
     days = params["recovery_days"]
     if days and not 7 <= days <= 30:
         raise InvalidInput(f"recovery_days: {days}: write 7 to 30, or 0 for no recovery")
-    secrets = tuple(_secret(each, params) for each in params["secrets"])
+    owner = Owner.of(params)
+    secrets = tuple(_secret(each, {**params, "tags": owner.tags}) for each in params["secrets"])
     names = [secret.name for secret in secrets]
     twice = repeated(names)
     if twice:
         raise InvalidInput(f"secrets: {', '.join(twice)} is listed twice; list each once")
-    return Request(secrets, params["state"] == "present", days, params["purge_tags"])
+    return Request(secrets, params["state"] == "present", days, params["purge_tags"], owner)
 
 
 def _secret(item: Mapping[str, Any], params: Mapping[str, Any]) -> Secret:

@@ -14,6 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import Request, Secret
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 _AT_ONCE = 20  # BatchGetSecretValue, SecretIdList
 
@@ -41,12 +43,18 @@ def read(aws: Aws, request: Request) -> dict[str, LiveSecret]:
     """Return the existing secrets by name. Raises ``Conflict`` for a replica of another region's secret."""
     looked = aws.together(lambda secret: _described(aws, secret, request), request.secrets)
     found = {secret.name: there for secret, there in zip(request.secrets, looked, strict=True) if there}
+    spared = request.owner.guard(aws, as_resources(found), deleting=not request.present)
+    found = {name: secret for name, secret in found.items() if name not in spared}
     there = {name: each for name, each in found.items() if each.version and not each.deleted_on}
     compared = [secret.name for secret in request.secrets if request.present and secret.has_value and secret.name in there]
     for at in range(0, len(compared), _AT_ONCE):
         for name, text in _values(aws, compared[at : at + _AT_ONCE]).items():
             found[name] = replace(found[name], text=text)
     return found
+
+
+def as_resources(secrets: Mapping[str, LiveSecret]) -> list[Resource]:
+    return [Resource(kinds.SECRET, name, secret.arn, secret.tags) for name, secret in secrets.items()]
 
 
 def names(aws: Aws, prefix: str) -> set[str]:

@@ -12,11 +12,12 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import ours, texts
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws import ensure, read
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.aws.options import Request, Secret
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.resources import ID
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.stores import ENTRY, Saved, Store
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner
 
 
 def open_store(given: Mapping[str, Any], progress: Progress) -> InAws:
@@ -31,6 +32,10 @@ class InAws(Store):
     kms_key: str
     tags: Mapping[str, str]
 
+    @property
+    def owner(self) -> Owner:
+        return Owner(self.tags, only_own=bool(ours(self.tags)))
+
     def having(self, names: Collection[str]) -> set[str]:
         found = read.read(self.aws, Request(tuple(Secret(f"{self.prefix}/{name}") for name in names)))
         return {name.removeprefix(f"{self.prefix}/") for name, each in found.items() if each.version}
@@ -42,14 +47,15 @@ class InAws(Store):
 
     def put(self, name: str, value: str, check_mode: bool) -> bool:
         secret = Secret(f"{self.prefix}/{name}", {ENTRY: value}, kms_key=self.kms_key, tags=self.tags)
-        return ensure.ensure(self.aws, Request((secret,)), check_mode).changed
+        return ensure.ensure(self.aws, Request((secret,), owner=self.owner), check_mode).changed
 
     def names(self) -> set[str]:
         return read.names(self.aws, f"{self.prefix}/")
 
     def remove(self, name: str, check_mode: bool) -> bool:
         """Without days for recovery, in which the next run would restore the value as it does after a teardown."""
-        return ensure.ensure(self.aws, Request((Secret(f"{self.prefix}/{name}"),), present=False, recovery_days=0), check_mode).changed
+        request = Request((Secret(f"{self.prefix}/{name}"),), present=False, recovery_days=0, owner=self.owner)
+        return ensure.ensure(self.aws, request, check_mode).changed
 
     def export(self, known: Sequence[str]) -> dict[str, dict[str, Any]]:
         return {
@@ -61,13 +67,17 @@ class InAws(Store):
         wanted = []
         for name, each in saved.exported.items():
             wanted.append(Secret(f"{self.prefix}/{name}", text=each["text"], tags=texts({**self.tags, **each["tags"]})))
-        there = {} if over else read.read(self.aws, Request(tuple(Secret(each.name) for each in wanted)))
-        request = Request(tuple(each for each in wanted if each.name not in there or there[each.name].deleted_on))
+        there = read.read(self.aws, Request(tuple(Secret(each.name) for each in wanted)))
+        # The backups have every secret below the prefix, so a foreign one must not stop a rebuild.
+        stays = self.owner.guard(self.aws, read.as_resources(there), deleting=True)
+        stays |= {name for name, secret in there.items() if not over and not secret.deleted_on}
+        request = Request(tuple(secret for secret in wanted if secret.name not in stays))
         ensure.ensure(self.aws, request, False)
         if over:  # a secret that was being deleted has its last value again, and only now can be compared
             ensure.ensure(self.aws, request, False)
         return ()
 
     def retire(self, names: re.Pattern[str], check_mode: bool) -> bool:
-        ours = tuple(Secret(f"{self.prefix}/{name}") for name in sorted(self.names()) if names.fullmatch(name))
-        return bool(ours) and ensure.ensure(self.aws, Request(ours, present=False), check_mode).changed
+        named = tuple(Secret(f"{self.prefix}/{name}") for name in sorted(self.names()) if names.fullmatch(name))
+        request = Request(named, present=False, owner=self.owner)
+        return bool(named) and ensure.ensure(self.aws, request, check_mode).changed

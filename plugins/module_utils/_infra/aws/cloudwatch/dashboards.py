@@ -12,8 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.ensure import AT_ONCE, Result, State, tagging, tags_of
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.ensure import AT_ONCE, Result, State, spared, tagging, tags_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.options import Dashboards
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 
 def listed(aws: Aws, prefix: str = "") -> dict[str, str]:
@@ -25,7 +27,10 @@ def listed(aws: Aws, prefix: str = "") -> dict[str, str]:
 def ensure(aws: Aws, request: Dashboards, check_mode: bool) -> Result:
     found = listed(aws, request.prefix)
     before: dict[str, State] = dict(zip(found, aws.together(lambda name: _state(aws, name, found[name]), found), strict=True))
-    after: dict[str, State] = {name: {} for name in found}
+    resources = [Resource(kinds.DASHBOARD, name, arn, before[name]["tags"]) for name, arn in found.items()]
+    for name in spared(aws, request.owner, resources, request.bodies):
+        del before[name]
+    after: dict[str, State] = {name: {} for name in before}
     puts, steps = list[Step](), list[Step]()
     for name, body in request.bodies.items():
         now = before.setdefault(name, {})

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -13,6 +13,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner, Resource
 
 State = dict[str, Any]
 AT_ONCE = 100  # names that DeleteAlarms and DeleteDashboards accept
@@ -28,7 +30,10 @@ class Result(Converged):
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     found = {each["AlarmName"]: each for each in aws.listed("cloudwatch", "describe_alarms", "MetricAlarms", AlarmNamePrefix=request.prefix)}
     before: dict[str, State] = dict(zip(found, aws.together(lambda each: _state(aws, each), found.values()), strict=True))
-    after: dict[str, State] = {name: {} for name in found}
+    resources = [Resource(kinds.ALARM, name, alarm["AlarmArn"], before[name]["tags"]) for name, alarm in found.items()]
+    for name in spared(aws, request.owner, resources, request.alarms):
+        del before[name]
+    after: dict[str, State] = {name: {} for name in before}
     for name, wanted in request.alarms.items():
         after[name] = {**wanted, "tags": tags.wanted(before.get(name, {}).get("tags", {}), request.tags, request.purge_tags)}
         before.setdefault(name, {})
@@ -36,6 +41,12 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     if not check_mode:
         take(aws, steps)
     return Result(before, after, tuple(step.text for step in steps), tuple(_warnings(aws, request)))
+
+
+def spared(aws: Aws, owner: Owner, resources: Sequence[Resource], wanted: Container[str]) -> set[str]:
+    """Refuse foreign resources that have a wanted name. Return the other foreign ones below the prefix, which stay."""
+    owner.guard(aws, [resource for resource in resources if resource.name in wanted], deleting=False)
+    return owner.guard(aws, [resource for resource in resources if resource.name not in wanted], deleting=True)
 
 
 def _state(aws: Aws, alarm: Mapping[str, Any]) -> State:
@@ -68,6 +79,10 @@ def _of_metric(alarm: Mapping[str, Any]) -> State:
 
 def tags_of(aws: Aws, arn: str) -> dict[str, str]:
     return tags.mapping(aws.call("cloudwatch", "list_tags_for_resource", ResourceARN=arn).get("Tags"))
+
+
+def as_resource(aws: Aws, alarm: Mapping[str, Any]) -> Resource:
+    return Resource(kinds.ALARM, alarm["AlarmName"], alarm["AlarmArn"], tags_of(aws, alarm["AlarmArn"]))
 
 
 def tagging(what: str, arn: str, now: State, wanted: State) -> Iterator[Step]:

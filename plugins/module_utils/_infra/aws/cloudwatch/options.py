@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 _HOUR, _DAY = 3600, 86400
 _DASHBOARD = re.compile(r"[A-Za-z0-9_-]{1,255}")  # API reference, PutDashboard
@@ -26,6 +27,7 @@ class Request:
     alarms: Mapping[str, Mapping[str, Any]]
     tags: Mapping[str, str]
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -38,11 +40,13 @@ def request(params: Mapping[str, Any]) -> Request:
     for item in params["alarms"]:
         if fault := _fault(prefix, item):
             raise InvalidInput(f"alarms: {item['name']}.{fault}")
+    owner = Owner.of(params)
     return Request(
         prefix,
         {prefix + item["name"]: _settings(item) for item in params["alarms"]},
-        texts(params["tags"]),
+        owner.tags,
         params["purge_tags"],
+        owner,
     )
 
 
@@ -83,6 +87,7 @@ class Dashboards:
     bodies: Mapping[str, Mapping[str, Any]]
     tags: Mapping[str, str]
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def dashboards(params: Mapping[str, Any]) -> Dashboards:
@@ -96,4 +101,6 @@ def dashboards(params: Mapping[str, Any]) -> Dashboards:
         widgets = body.get("widgets") if isinstance(body, Mapping) else None
         if not isinstance(widgets, list) or len(widgets) > _WIDGETS or not all(isinstance(each, Mapping) for each in widgets):
             raise InvalidInput(f"dashboards.{name}: write a mapping whose key widgets lists at most {_WIDGETS} mappings")
-    return Dashboards(prefix, {f"{prefix}{name}": body for name, body in params["dashboards"].items()}, texts(params["tags"]), params["purge_tags"])
+    owner = Owner.of(params)
+    bodies = {f"{prefix}{name}": body for name, body in params["dashboards"].items()}
+    return Dashboards(prefix, bodies, owner.tags, params["purge_tags"], owner)

@@ -14,6 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Kind, Owner
 
 # CreateRepository: repositoryName, and the filter of imageTagMutabilityExclusionFilters (five at most, two wildcards in each).
 _NAME = re.compile(r"(?:[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*/)*[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*")
@@ -53,13 +55,16 @@ class Request:
     force: bool = False
     purge_tags: bool = False
     keep_images: bool = False
+    owner: Owner = ANYBODY
+    kind: Kind = kinds.REPOSITORY
 
 
 def request(params: Mapping[str, Any]) -> Request:
     """Return the request. Raises ``InvalidInput`` with the repository, the option and what to write instead."""
     if params["force"] and params["keep_images"]:
         raise InvalidInput("force, keep_images: one deletes images, the other keeps them; set only one")
-    repositories = tuple(_repository(each, params["tags"]) for each in params["repositories"])
+    owner = Owner.of(params)
+    repositories = tuple(_repository(each, owner.tags) for each in params["repositories"])
     rules = tuple(Rule(**each) for each in params["pull_through"])
     names = [*(each.name for each in repositories), *(f"{each.prefix} (pull_through)" for each in rules)]
     twice = repeated(names)
@@ -68,7 +73,7 @@ def request(params: Mapping[str, Any]) -> Request:
     wrong = [each.credential_arn for each in rules if each.credential_arn and ":secret:ecr-pullthroughcache/" not in each.credential_arn]
     if wrong and LATER not in wrong:
         raise InvalidInput(f"pull_through: credential_arn {', '.join(wrong)}: ECR requires a secret whose name begins with ecr-pullthroughcache/")
-    return Request(repositories, rules, params["state"] == "present", params["force"], params["purge_tags"], params["keep_images"])
+    return Request(repositories, rules, params["state"] == "present", params["force"], params["purge_tags"], params["keep_images"], owner)
 
 
 def _repository(item: Mapping[str, Any], tags: Mapping[str, Any]) -> Repository:

@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.limits impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.options import Repository, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 
 @dataclass(frozen=True)
@@ -33,19 +34,22 @@ class LiveRepository:
 
 
 def read(aws: Aws, request: Request) -> dict[str, LiveRepository]:
-    """Return the repositories of the request that exist, by name."""
+    """Return the repositories of the request that exist, by name. Refuse foreign ones; a deletion skips them."""
     wanted = {each.name: each for each in request.repositories}
     if not wanted:
         return {}
     everything = aws.listed("ecr", "describe_repositories", "repositories", PaginationConfig={"PageSize": 1000})
     there = [each for each in everything if each["repositoryName"] in wanted]
     found = aws.together(lambda each: _found(aws, each, wanted[each["repositoryName"]], request), there)
-    return {each.name: each for each in found}
+    resources = [Resource(request.kind, live.name, live.arn, live.tags) for live in found]
+    spared = request.owner.guard(aws, resources, deleting=not request.present)
+    return {each.name: each for each in found if each.name not in spared}
 
 
 def _found(aws: Aws, item: Mapping[str, Any], wanted: Repository, request: Request) -> LiveRepository:
     name, arn = item["repositoryName"], item["repositoryArn"]
     encryption = item.get("encryptionConfiguration") or {}
+    needs_tags = request.present or request.owner.only_own
     lifecycle = policy = None
     if request.present and wanted.lifecycle is not None:
         lifecycle = aws.find("ecr", "get_lifecycle_policy", repositoryName=name)
@@ -62,6 +66,6 @@ def _found(aws: Aws, item: Mapping[str, Any], wanted: Repository, request: Reque
         kms_key=encryption.get("kmsKey", ""),
         lifecycle=read_json(lifecycle["lifecyclePolicyText"], "the lifecycle policy") if lifecycle else {},
         policy=read_json(policy["policyText"], "the policy") if policy else {},
-        tags=tags.mapping(aws.call("ecr", "list_tags_for_resource", resourceArn=arn).get("tags")) if request.present else {},
+        tags=tags.mapping(aws.call("ecr", "list_tags_for_resource", resourceArn=arn).get("tags")) if needs_tags else {},
         images=not (request.present or request.force) and bool(aws.call("ecr", "list_images", repositoryName=name, maxResults=1).get("imageIds")),
     )

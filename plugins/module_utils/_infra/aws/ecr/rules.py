@@ -30,7 +30,18 @@ def plans(aws: Aws, request: Request) -> list[Plan]:
         return []
     listed = aws.listed("ecr", "describe_pull_through_cache_rules", "pullThroughCacheRules")
     there = {each["ecrRepositoryPrefix"]: each for each in listed}
-    return [_plan(aws, rule, there.get(rule.prefix), request.present) for rule in request.rules]
+    spared = _foreign(aws, request, there) if request.owner.only_own and not request.present else []
+    rules = [rule for rule in request.rules if rule not in spared]
+    return [_plan(aws, rule, there.get(rule.prefix), request.present) for rule in rules]
+
+
+def _foreign(aws: Aws, request: Request, there: Mapping[str, Mapping[str, Any]]) -> list[Rule]:
+    """A rule can't have tags, so only another upstream shows that it is somebody else's."""
+    upstreams = {prefix: live["upstreamRegistryUrl"] for prefix, live in there.items()}
+    foreign = [rule for rule in request.rules if upstreams.get(rule.prefix, rule.upstream) != rule.upstream]
+    for rule in foreign:
+        aws.progress(f"the pull-through cache rule {rule.prefix} points to {upstreams[rule.prefix]}, so it stays")
+    return foreign
 
 
 def _plan(aws: Aws, rule: Rule, found: Mapping[str, Any] | None, present: bool) -> Plan:

@@ -13,6 +13,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.efs.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 State = dict[str, Any]
 _GONE = ("deleting", "deleted")
@@ -27,12 +29,19 @@ class Result(Converged):
 
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     found = _find(aws, request.name)
+    if found and request.owner.guard(aws, [as_resource(found)], request.absent):
+        found = None
     before = _state(aws, found) if found else {}
     after = _wanted(request, before)
     identifier = str(found["FileSystemId"]) if found else LATER
     if before != after and not check_mode:
         identifier = _Work(aws, request).converge(identifier if found else "", before, after)
     return Result({request.name: before}, {request.name: after}, tuple(_actions(request.name, before, after)), identifier if after else "")
+
+
+def as_resource(system: Mapping[str, Any]) -> Resource:
+    its_tags = tags.mapping(system.get("Tags"))
+    return Resource(kinds.FILE_SYSTEM, system["CreationToken"], system["FileSystemId"], its_tags)
 
 
 def _find(aws: Aws, name: str) -> Mapping[str, Any] | None:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 _LONGEST_NAME = 64  # characters of a creation token (CreateFileSystem)
 
@@ -26,6 +26,7 @@ class Request:
     tags: Mapping[str, str] = field(default_factory=dict)
     purge_tags: bool = False
     timeout: float = 600
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -35,6 +36,7 @@ def request(params: Mapping[str, Any]) -> Request:
         raise InvalidInput(f"name: {name!r} has {len(name)} characters; write 1 to {_LONGEST_NAME}")
     if not absent and not (params["subnets"] and params["security_groups"]):
         raise InvalidInput("subnets and security_groups: nothing can mount the file system without both; name a subnet of each zone, and a group")
-    tags = {"Name": name, **texts(params["tags"])}
+    owner = Owner.of(params)
+    tags = {"Name": name, **owner.tags}
     groups = tuple(sorted(params["security_groups"]))
-    return Request(name, tuple(params["subnets"]), groups, absent, params["keep_data"], tags, params["purge_tags"], params["timeout"])
+    return Request(name, tuple(params["subnets"]), groups, absent, params["keep_data"], tags, params["purge_tags"], params["timeout"], owner)

@@ -17,7 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, eventually, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import catalogue, resources
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.resources import given, retag
@@ -29,6 +28,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.wa
     run_update,
     until_gone,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner
 
 _RECOVERS = {"InsufficientNumberOfReplicas", "ClusterUnreachable", "InternalFailure"}  # these end once there are nodes, or once EKS has checked again
 Associations = dict[str, str]
@@ -46,7 +47,7 @@ class Result(Converged):
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     """Make the add-ons match ``params`` (of eks_addon)."""
     asked, absent = wanted(params["addons"]), params["state"] == "absent"
-    found = _found(aws, params, asked, check_mode)
+    found = resources.own(aws, params, kinds.ADDON, "addonArn", _found(aws, params, asked, check_mode))
     if absent:
         return _remove(aws, params, asked, found, check_mode)
     changes = _changes(aws, params, asked, found)
@@ -74,7 +75,7 @@ def _describe(aws: Aws, cluster: str, name: str) -> Mapping[str, Any] | None:
 
 def _changes(aws: Aws, params: Mapping[str, Any], asked: list[AddonSpec], found: Mapping[str, Any]) -> list[Change]:
     """Plan all changes, so that everything that can be refused is refused before the first write."""
-    tags = texts(params["tags"])
+    tags = Owner.of(params).tags
     kubernetes = params["cluster_version"] or _kubernetes(aws, params["cluster"], asked, found)
 
     def one(each: AddonSpec) -> Change:

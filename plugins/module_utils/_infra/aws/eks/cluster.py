@@ -10,10 +10,10 @@ from ipaddress import ip_network
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags as tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.keys import same
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import OURS
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import eventually
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import insights, plan, resources, state
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster_spec import ClusterSpec, of
@@ -27,6 +27,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.wa
     settled,
     until_gone,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ENVIRONMENT, Owner, Resource
 
 _MADE = ("arn", "platform_version", "endpoint", "certificate_authority", "security_group", "vpc_id", "oidc_issuer")
 """Results that only AWS can know, so check mode returns them as known later."""
@@ -37,7 +39,6 @@ _ATTACHED = (
     ("Fargate profiles", "list_fargate_profiles", "fargateProfileNames"),
     ("capabilities", "list_capabilities", "capabilities"),
 )
-_ENVIRONMENT = f"{OURS}environment"
 
 
 @dataclass(frozen=True)
@@ -261,10 +262,9 @@ def _gone(aws: Aws, wanted: ClusterSpec) -> None:
 
 def _refuse_foreign(aws: Aws, name: str, tags: Mapping[str, str], found: Mapping[str, str]) -> None:
     """Raise ``Conflict`` if the cluster is not ours. ``tags``: those that it should have; without tags of ours, accept any. ``found``: those that it has."""
-    ours = {key: value for key, value in tags.items() if key.startswith(OURS)}
-    if not ours:
+    ours, has = tagging.ours(tags), tagging.ours(found)
+    if Owner(tags, only_own=bool(ours)).owns(aws, Resource(kinds.CLUSTER, name, name, found)):
         return
-    has = {key: value for key, value in found.items() if key.startswith(OURS)}
     expected = ", ".join(f"{key}={value}" for key, value in sorted(ours.items()))
     if not has:
         raise Conflict(
@@ -272,9 +272,8 @@ def _refuse_foreign(aws: Aws, name: str, tags: Mapping[str, str], found: Mapping
             f"to take it over, add these tags by hand",
             cluster=name,
         )
-    if ours.get(_ENVIRONMENT, has.get(_ENVIRONMENT)) != has.get(_ENVIRONMENT, ours.get(_ENVIRONMENT)):
-        raise Conflict(
-            f"name: the cluster {name} in {aws.region} belongs to the environment {has[_ENVIRONMENT]}, not to {ours[_ENVIRONMENT]}; choose another name, or "
-            f"configure it alike in both inventories",
-            cluster=name,
-        )
+    raise Conflict(
+        f"name: the cluster {name} in {aws.region} belongs to the environment {has[ENVIRONMENT]}, not to {ours[ENVIRONMENT]}; choose another name, or "
+        f"configure it alike in both inventories",
+        cluster=name,
+    )

@@ -14,7 +14,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, eventually, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import resources
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.resources import given, retag
@@ -27,6 +26,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.wa
     run_update,
     until_gone,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner
 
 Settings = dict[str, Any]
 CLUSTER = "cluster"
@@ -54,14 +55,14 @@ class Result(Converged):
 def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     """Make the node groups match ``params`` (of eks_nodegroup)."""
     asked = wanted(params["nodegroups"])
-    found = _found(aws, params, asked, check_mode)
+    found = resources.own(aws, params, kinds.NODE_GROUP, "nodegroupArn", _found(aws, params, asked, check_mode))
     if params["state"] == "absent":
         there = [each for each in asked if found[each.name]]
         if not check_mode:
             aws.together(lambda each: _delete(aws, params, each.name), there)
         return Result({each.name: seen(found[each.name] or {}) for each in there}, {}, tuple(f"delete {each.name}" for each in there))
     version = params["cluster_version"] or _cluster_version(aws, params["cluster"], asked, found)
-    tags = texts(params["tags"])
+    tags = Owner.of(params).tags
     changes = [change(each, found[each.name], version, tags, params["purge_tags"]) for each in asked]
     if not check_mode:
         found = dict(aws.together(lambda each: _write(aws, params, each), changes))

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -12,11 +12,12 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags as tagging
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import Converged
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import eventually
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import resources
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.resources import carries, given, retag
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import PROPAGATION, not_propagated
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner, Resource
 
 Key = tuple[str, str]
 """Namespace and service account."""
@@ -67,6 +68,7 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     found = dict(zip(looked_at, aws.together(lambda key: _read(aws, cluster, ids[key]), looked_at), strict=True))
     kept = _spared({key: there[key] for key in others}, found, params["purge_only"])
     gone = [key for key in found if (absent if key in asked else key not in kept)]
+    gone = _guarded(aws, Owner.of(params), found, () if absent else asked, gone)
     changes = [] if absent else [_change(key, given, found.get(key), params) for key, given in asked.items()]
     result = _result(changes, {key: found[key] for key in gone}, kept)
     if not check_mode and result.changed:
@@ -74,6 +76,18 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
         delete = "delete_pod_identity_association"
         aws.together(lambda key: aws.find("eks", delete, clusterName=cluster, associationId=found[key]["associationId"]), gone)
     return result
+
+
+def _guarded(aws: Aws, owner: Owner, found: Mapping[Key, Any], changed: Iterable[Key], gone: list[Key]) -> list[Key]:
+    """Refuse to change foreign associations, and return those of ``gone`` that may be deleted."""
+    owner.guard(aws, [as_resource(found[key]) for key in changed if key in found], deleting=False)
+    spared = owner.guard(aws, [as_resource(found[key]) for key in gone], deleting=True)
+    return [key for key in gone if name_of(key) not in spared]
+
+
+def as_resource(association: Mapping[str, Any]) -> Resource:
+    name = name_of((association["namespace"], association["serviceAccount"]))
+    return Resource(kinds.ASSOCIATION, name, association["associationArn"], _tags(association))
 
 
 def _there(aws: Aws, cluster: str, *, missing_is_fine: bool) -> dict[Key, dict[str, Any]]:
@@ -118,7 +132,7 @@ def _seen(found: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _change(key: Key, given: Mapping[str, Any], found: Mapping[str, Any] | None, params: Mapping[str, Any]) -> Change:
-    tags = texts(params["tags"])
+    tags = Owner.of(params).tags
     if found is None:
         return Change(key, {}, {**given, "tags": tags})
     seen = _seen(found)

@@ -12,7 +12,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.waiting import settled
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Kind, Owner, Resource
 
+Described = dict[str, Mapping[str, Any] | None]
 MOVING = ("CREATING", "UPDATING", "DELETING")
 """States of add-ons and node groups that end by themselves."""
 
@@ -48,6 +50,13 @@ def at_rest(
         return settled(aws, f"{what} {name}", lambda: describe(name), params["timeout"], MOVING)
 
     return dict(zip(names, aws.together(one, names), strict=True))
+
+
+def own(aws: Aws, params: Mapping[str, Any], kind: Kind, arn_key: str, found: Described) -> Described:
+    """Refuse foreign resources among those of ``at_rest``. For a deletion, take them for absent instead."""
+    existing = [Resource(kind, name, live[arn_key], live.get("tags") or {}) for name, live in found.items() if live]
+    spared = Owner.of(params).guard(aws, existing, deleting=params["state"] == "absent")
+    return found | dict.fromkeys(spared)
 
 
 def given(tags: Mapping[str, str]) -> dict[str, dict[str, str]]:

@@ -13,7 +13,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import eventually
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.groups.options import Request, ours
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.groups.options import Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.model import Group
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.resources import PROPAGATION, is_absent, is_held
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.rules import ANYWHERE, SIDES, differences, permissions, state, states
@@ -30,6 +32,8 @@ class Result(Converged):
 
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     found = _read(aws, request)
+    spared = request.owner.guard(aws, map(as_resource, found.values()), request.absent)
+    found = {name: group for name, group in found.items() if name not in spared}
     ids = {name: str(each["GroupId"]) for name, each in found.items()}
     names = {identifier: name for name, identifier in ids.items()}
     before = {group.name: _state(group, found.get(group.name), names) for group in request.groups}
@@ -40,13 +44,17 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     return Result(before, after, actions, {} if request.absent else {group.name: ids.get(group.name, LATER) for group in request.groups})
 
 
+def as_resource(group: Mapping[str, Any]) -> Resource:
+    return Resource(kinds.SECURITY_GROUP, group["GroupName"], group["GroupId"], tags.mapping(group.get("Tags")))
+
+
 def _read(aws: Aws, request: Request) -> dict[str, dict[str, Any]]:
     if request.vpc_id == LATER or not request.groups:
         return {}
     filters = [{"Name": "vpc-id", "Values": [request.vpc_id]}] if request.vpc_id else []
     filters.append({"Name": "group-name", "Values": [group.name for group in request.groups]})
     found = aws.listed("ec2", "describe_security_groups", "SecurityGroups", Filters=filters)
-    marks = {group.name: ours(group.tags).items() for group in request.groups} if not request.vpc_id else {}
+    marks = {group.name: tags.ours(group.tags).items() for group in request.groups} if not request.vpc_id else {}
     return {each["GroupName"]: each for each in found if marks.get(each["GroupName"], set()) <= tags.mapping(each.get("Tags")).items()}
 
 

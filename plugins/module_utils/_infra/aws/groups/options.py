@@ -10,7 +10,8 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import OURS, texts
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import ours
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.model import Group
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.options import groups
 
@@ -24,6 +25,7 @@ class Request:
     absent: bool = False
     purge_tags: bool = False
     timeout: float = 600
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -32,13 +34,9 @@ def request(params: Mapping[str, Any]) -> Request:
     absent = params["state"] == "absent"
     if not vpc.startswith("vpc-") and vpc != LATER and not (absent and not vpc):
         raise InvalidInput(f"vpc_id: {vpc!r} is not the id of a VPC; write an id such as vpc-0123456789abcdef0")
-    common = texts(params["tags"])
+    owner = Owner.of(params)
+    common = owner.tags
     wanted = tuple(replace(group, tags={**common, **group.tags}) for group in groups(params["security_groups"]) or ())
     if not vpc and not all(ours(group.tags) for group in wanted):
         raise InvalidInput("vpc_id: without it, groups are found by their names and tags such as slipway:environment; set vpc_id or such tags")
-    return Request(vpc, wanted, absent, params["purge_tags"], params["timeout"])
-
-
-def ours(tags: Mapping[str, str]) -> dict[str, str]:
-    """Return the tags that identify the owner of a group."""
-    return {key: value for key, value in tags.items() if key.startswith(OURS)}
+    return Request(vpc, wanted, absent, params["purge_tags"], params["timeout"], owner)

@@ -17,6 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import eventually
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam.options import Request, Role
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 _DELAY = 120.0  # seconds that IAM may need until a new principal or role is known everywhere
 State = dict[str, Any]
@@ -43,10 +45,16 @@ def all_roles(aws: Aws) -> list[Any]:
     )
 
 
+def as_resource(details: Mapping[str, Any]) -> Resource:
+    return Resource(kinds.ROLE, details["RoleName"], details["RoleName"], tags.mapping(details.get("Tags")))
+
+
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     listed = all_roles(aws)
     request = _bounded(aws, request, listed)
     found = _read(aws, request, listed)
+    spared = request.owner.guard(aws, map(as_resource, found.values()), request.absent)
+    found = {name: details for name, details in found.items() if name not in spared}
     before = {role.name: _state(role, found[role.name]) if role.name in found else {} for role in request.roles}
     after = {role.name: {} if request.absent else _wanted(role, before[role.name], aws.partition, request.purge_tags) for role in request.roles}
     for role in request.roles:

@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 _NAME = re.compile(r"[\w+=,.@-]{1,64}", re.ASCII)
 _PATH = re.compile(r"/([\x21-\x7e]+/)?")
@@ -41,6 +42,7 @@ class Request:
     roles: tuple[Role, ...]
     absent: bool = False
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -49,8 +51,9 @@ def request(params: Mapping[str, Any]) -> Request:
     twice = repeated(names)
     if twice:
         raise InvalidInput(f"roles: {', '.join(twice)} is listed twice; list each role once")
-    common = texts(params["tags"])
-    return Request(tuple(_role(item, common) for item in params["roles"]), params["state"] == "absent", params["purge_tags"])
+    owner = Owner.of(params)
+    roles = tuple(_role(item, owner.tags) for item in params["roles"])
+    return Request(roles, params["state"] == "absent", params["purge_tags"], owner)
 
 
 def _role(item: Mapping[str, Any], common: Mapping[str, str]) -> Role:

@@ -15,6 +15,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import eventually
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.kms.options import MARK, Key, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 State = dict[str, Any]
 _DELAY = 60.0  # seconds that KMS may need until it knows a new principal or key
@@ -40,6 +42,8 @@ class Result(Converged):
 
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     found = dict(zip((key.name for key in request.keys), _read(aws, request), strict=True))
+    resources = [Resource(kinds.KEY, name, key.arn, key.state["tags"]) for name, key in found.items() if key.id]
+    found |= dict.fromkeys(request.owner.guard(aws, resources, request.absent), LiveKey())
     before = {key.name: _before(found[key.name], request.absent) for key in request.keys}
     after = {key.name: {} if request.absent else _wanted(key, before[key.name], request.purge_tags) for key in request.keys}
     actions = tuple(text for key in request.keys for text in _actions(key, found[key.name], before[key.name], after[key.name], request))

@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 MARK = "slipway:alias"
 """Tag with the alias of a key, to find it again if a run was interrupted before it created the alias."""
@@ -41,18 +42,19 @@ class Request:
     absent: bool = False
     deletion_window: int = 30
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
     """Return the request. Raises ``InvalidInput``."""
     if params["deletion_window"] not in _WINDOW:
         raise InvalidInput(f"deletion_window: {params['deletion_window']} is not from 7 to 30 days")
-    common = texts(params["tags"])
-    keys = tuple(_key(item, common) for item in params["keys"])
+    owner = Owner.of(params)
+    keys = tuple(_key(item, owner.tags) for item in params["keys"])
     twice = repeated([key.name for key in keys])
     if twice:
         raise InvalidInput(f"keys: {', '.join(twice)} is listed twice; list each alias once")
-    return Request(keys, params["state"] == "absent", params["deletion_window"], params["purge_tags"])
+    return Request(keys, params["state"] == "absent", params["deletion_window"], params["purge_tags"], owner)
 
 
 def _key(item: Mapping[str, Any], common: Mapping[str, str]) -> Key:

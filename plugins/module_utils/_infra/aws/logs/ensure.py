@@ -16,6 +16,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.logs.options import Group, Request
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 
 State = dict[str, Any]
 _LISTS = 60.0  # seconds until CloudWatch Logs lists a new group
@@ -32,6 +34,8 @@ class Result(Converged):
 def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     found = read(aws, [group.name for group in request.groups])
     before = dict(zip((group.name for group in request.groups), aws.together(lambda group: _state(aws, group, found), request.groups), strict=True))
+    resources = [Resource(kinds.LOG_GROUP, name, arn(group), before[name]["tags"]) for name, group in found.items()]
+    before |= {name: {} for name in request.owner.guard(aws, resources, request.absent)}
     after = {group.name: {} if request.absent else _wanted(aws, group, before[group.name], request.purge_tags) for group in request.groups}
     for group in request.groups:
         _refuse(before[group.name], after[group.name], group)

@@ -12,6 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 # Days that PutRetentionPolicy accepts (API reference); 0 keeps logs for ever.
 RETENTIONS = (0, 1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)
@@ -34,6 +35,7 @@ class Request:
     groups: tuple[Group, ...]
     absent: bool = False
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -42,8 +44,9 @@ def request(params: Mapping[str, Any]) -> Request:
     twice = repeated(names)
     if twice:
         raise InvalidInput(f"groups: {', '.join(twice)} is listed twice; list each group once")
-    common = texts(params["tags"])
-    return Request(tuple(_group(item, common) for item in params["groups"]), params["state"] == "absent", params["purge_tags"])
+    owner = Owner.of(params)
+    groups = tuple(_group(item, owner.tags) for item in params["groups"])
+    return Request(groups, params["state"] == "absent", params["purge_tags"], owner)
 
 
 def _group(item: Mapping[str, Any], common: Mapping[str, str]) -> Group:

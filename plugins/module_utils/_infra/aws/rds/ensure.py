@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import take
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import backups, fields, groups, plan, settle
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.groups import Part
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
@@ -97,7 +98,8 @@ def _restored(aws: Aws, request: Request, found: InstanceResources, check_mode: 
     else:
         backups.restore_snapshot(aws, request.name, request.snapshot, place)
     settle.settled(aws, request)
-    done, first = ensure(aws, replace(request, apply_immediately=True), check_mode), _converged(parts)
+    restored = replace(request, apply_immediately=True, owner=ANYBODY)  # it may have none of our tags yet
+    done, first = ensure(aws, restored, check_mode), _converged(parts)
     return replace(done, before=first["before"], actions=(*first["actions"], *done.actions))
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 # Limits of DBInstanceIdentifier (CreateDBInstance), minus the suffix that the names of the groups add.
 _NAME = re.compile(r"[a-z](?:-?[a-z0-9])*")
@@ -68,6 +68,7 @@ class Request:
     keep_automated_backups: bool = False
     lift_deletion_protection: bool = False
     timeout: float = 3600
+    owner: Owner = ANYBODY
 
     @property
     def family(self) -> str:
@@ -88,13 +89,15 @@ def request(params: Mapping[str, Any]) -> Request:
         _check(params)
     same = ("name", "engine_version", "upgrades", "encrypted", "kms_key", "database", "username", "secret_kms_key", "purge_tags", "apply_immediately")
     ends = ("final_snapshot", "keep_automated_backups", "lift_deletion_protection", "timeout")
+    owner = Owner.of(params)
     return Request(
         **{key: params[key] for key in (*same, *ends, "keep_kms_key", "snapshot", "replicate_backups")},
         present=params["state"] == "present",
         fields={key: _field(key, params[key]) for key in COMPARED if params[key] is not None},
         parameters={"rds.force_ssl": "1", **{key: _parameter(value) for key, value in params["parameters"].items()}},
         subnets=tuple(sorted(set(params["subnets"]))),
-        tags=texts(params["tags"]),
+        tags=owner.tags,
+        owner=owner,
     )
 
 

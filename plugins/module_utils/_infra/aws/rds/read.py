@@ -5,12 +5,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import fields
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds.options import Request
 
 
@@ -51,7 +55,7 @@ def read(aws: Aws, request: Request) -> InstanceResources:
     ours = {each["DBParameterGroupName"]: each for each in groups if own.fullmatch(each["DBParameterGroupName"])}
     group = ours.get(request.parameter_group) if request.present else None
     names: Any = lambda item, key: _tags(aws, item[key]) if item and request.present else {}  # noqa: E731
-    return InstanceResources(
+    found = InstanceResources(
         instance=there,
         subnet_group=subnets,
         subnet_group_tags=names(subnets, "DBSubnetGroupArn"),
@@ -61,6 +65,49 @@ def read(aws: Aws, request: Request) -> InstanceResources:
         groups=tuple(sorted(ours)),
         others=() if request.present else tuple(each for each in instances(aws) if each["DBInstanceIdentifier"] != request.name),
     )
+    if not request.present:
+        return _without_foreign(aws, request, found, ours.values()) if request.owner.only_own else found
+    resources = [as_resource(there)] if there else []
+    if subnets:
+        arn = subnets["DBSubnetGroupArn"]
+        resources.append(Resource(kinds.SUBNET_GROUP, request.name, arn, found.subnet_group_tags))
+    if group:
+        arn = group["DBParameterGroupArn"]
+        resources.append(Resource(kinds.PARAMETER_GROUP, request.parameter_group, arn, found.parameter_group_tags))
+    request.owner.guard(aws, resources, deleting=False)
+    return found
+
+
+def as_resource(instance: Mapping[str, Any]) -> Resource:
+    its_tags = tags.mapping(instance.get("TagList"))
+    return Resource(kinds.DATABASE, instance["DBInstanceIdentifier"], instance["DBInstanceArn"], its_tags)
+
+
+def subnets_as_resource(aws: Aws, group: Mapping[str, Any]) -> Resource:
+    arn = group["DBSubnetGroupArn"]
+    return Resource(kinds.SUBNET_GROUP, group["DBSubnetGroupName"], arn, _tags(aws, arn))
+
+
+def parameters_as_resource(aws: Aws, group: Mapping[str, Any]) -> Resource:
+    arn = group["DBParameterGroupArn"]
+    return Resource(kinds.PARAMETER_GROUP, group["DBParameterGroupName"], arn, _tags(aws, arn))
+
+
+def _without_foreign(
+    aws: Aws,
+    request: Request,
+    found: InstanceResources,
+    parameter_groups: Iterable[Mapping[str, Any]],
+) -> InstanceResources:
+    """Return only what a deletion may take. Temporary copies are known by their subnet group, so it must be ours."""
+    spare = partial(request.owner.guard, aws, deleting=True)
+    if found.instance and spare([as_resource(found.instance)]):
+        found = replace(found, instance=None, others=(*found.others, found.instance))
+    if found.subnet_group and spare([subnets_as_resource(aws, found.subnet_group)]):
+        outside = tuple(other for other in found.others if fields.subnet_group(other) != request.name)
+        found = replace(found, subnet_group=None, others=outside)
+    spared = spare([parameters_as_resource(aws, group) for group in parameter_groups])
+    return replace(found, groups=tuple(name for name in found.groups if name not in spared))
 
 
 def _subnet_group(aws: Aws, name: str) -> dict[str, Any] | None:

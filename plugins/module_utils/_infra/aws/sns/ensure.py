@@ -16,6 +16,8 @@ from urllib.parse import urlsplit
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Resource
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sns.options import PROTOCOLS, Request, Subscription, Topic
 
 _UNCONFIRMED = "PendingConfirmation"
@@ -44,6 +46,9 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     listed = {each["TopicArn"].rpartition(":")[2]: each["TopicArn"] for each in aws.listed("sns", "list_topics", "Topics")}
     existing = sorted(names & listed.keys())
     found = dict(zip(existing, aws.together(lambda name: _read(aws, listed[name]), existing), strict=True))
+    resources = [Resource(kinds.TOPIC, name, topic.arn, topic.tags) for name, topic in found.items()]
+    spared = request.owner.guard(aws, resources, request.absent)
+    found = {name: topic for name, topic in found.items() if name not in spared}
     before = {name: _state(found[name].tags, found[name].subscriptions) if name in found else {} for name in sorted(names)}
     after = {topic.name: {} if request.absent else _wanted(topic, found.get(topic.name), request) for topic in request.topics}
     actions = tuple(text for topic in request.topics for text in _texts(topic.name, before[topic.name], after[topic.name]))

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import repeated
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import ANYBODY, Owner
 
 PROTOCOLS = ("email", "https", "http")
 _NAME = re.compile(r"[A-Za-z0-9_-]{1,256}")
@@ -36,13 +36,15 @@ class Request:
     tags: Mapping[str, str]
     absent: bool = False
     purge_tags: bool = False
+    owner: Owner = ANYBODY
 
 
 def request(params: Mapping[str, Any]) -> Request:
     """Return the request. Raises ``InvalidInput``."""
     if twice := repeated([item["name"] for item in params["topics"]]):
         raise InvalidInput(f"topics: {', '.join(twice)} is listed twice; list each topic once")
-    return Request(tuple(map(_topic, params["topics"])), texts(params["tags"]), params["state"] == "absent", params["purge_tags"])
+    owner, topics = Owner.of(params), tuple(map(_topic, params["topics"]))
+    return Request(topics, owner.tags, params["state"] == "absent", params["purge_tags"], owner)
 
 
 def _topic(item: Mapping[str, Any]) -> Topic:

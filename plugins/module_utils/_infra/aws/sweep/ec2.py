@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
@@ -13,6 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.vpc.rules import SIDES
 
 Raw = dict[str, Any]
+_NETWORK = ("VPC", "subnet", "route table", "internet gateway", "NAT gateway", "endpoint", "address")
+"""No controller creates these. People give them the tags of a cluster, so that its controllers find them."""
 _GONE = ("terminated", "deleted")
 _TAGS_AT_ONCE = 20  # load balancers in one call of DescribeTags (API reference)
 
@@ -26,6 +29,8 @@ def found(kind: str, operation: str, key: str, field: str, filters: str = "Filte
     """Return a function that lists a kind of resources. ``key``: list in the answer. ``field``: id of an item."""
 
     def find(aws: Aws, query: Query) -> list[Left]:
+        if query.only_own and kind in _NETWORK:
+            query = replace(query, clusters=())
         if not query.keys():
             return []
         asked = {filters: [{"Name": "tag-key", "Values": query.keys()}]}

@@ -33,7 +33,10 @@ class Aliases:
 
 @dataclass(frozen=True)
 class Query:
-    """``tags``: a resource must have all of them. ``clusters``: clusters whose controllers created it. ``log_groups``: prefixes. ``keep``: patterns."""
+    """``tags``: a resource must have all of them. ``clusters``: clusters whose controllers created it. ``log_groups``: prefixes. ``keep``: patterns.
+
+    ``only_own``: take neither a foreign log group for its prefix, nor a network for the tags of a cluster.
+    """
 
     tags: Mapping[str, str] = field(default_factory=dict)
     clusters: tuple[str, ...] = ()
@@ -42,6 +45,7 @@ class Query:
     aliases: tuple[Aliases, ...] = ()
     keep: tuple[str, ...] = ()
     timeout: float = 900
+    only_own: bool = False
 
     def keys(self) -> list[str]:
         """Return the tag keys to search by; every matching resource has at least one of them."""
@@ -72,6 +76,7 @@ class Left:
     because: str = ""
     raw: Mapping[str, Any] = field(default_factory=dict, repr=False, compare=False)
     ends: str = ""
+    is_foreign: bool = False
 
     def __str__(self) -> str:
         return f"{self.kind} {self.id}{f' ({self.name})' if self.name and self.name != self.id else ''}"
@@ -80,7 +85,8 @@ class Left:
         return {"kind": self.kind, "id": self.id, "name": self.name, "state": self.state, "because": self.because}
 
     def is_kept(self, keep: tuple[str, ...]) -> bool:
-        return any(fnmatchcase(text, pattern) for pattern in keep for text in (self.kind, self.id, self.name) if text)
+        texts = filter(None, (self.kind, self.id, self.name))
+        return self.is_foreign or any(fnmatchcase(text, pattern) for text in texts for pattern in keep)
 
 
 @dataclass(frozen=True)

@@ -20,6 +20,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.dashboards import listed as all_dashboards
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.cloudwatch.ensure import tags_of
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.kms.options import MARK
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.logs import ensure as logs
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner, Resource
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep import ec2
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.model import Kind, Left, Query, Zone
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import registry
@@ -38,7 +41,17 @@ def log_groups(aws: Aws, query: Query) -> list[Left]:
     reasons |= {name: "tags" for name in names if not name.startswith(query.log_groups)}
     pages = aws.together(lambda begin: aws.listed("logs", "describe_log_groups", "logGroups", logGroupNamePrefix=begin), reasons)
     found = {each["logGroupName"]: reasons[begin] for begin, page in zip(reasons, pages, strict=True) for each in page if _matches(each, begin, reasons)}
-    return [Left("log group", name, because=because) for name, because in found.items()]
+    arns = {group["logGroupName"]: logs.arn(group) for page in pages for group in page}
+    by_prefix = [name for name, because in found.items() if because != "tags"]
+    foreign = {name for name in by_prefix if _is_foreign(aws, query, name, arns[name])}
+    return [Left("log group", name, because=because, is_foreign=name in foreign) for name, because in found.items()]
+
+
+def _is_foreign(aws: Aws, query: Query, name: str, arn: str) -> bool:
+    answer = aws.find("logs", "list_tags_for_resource", resourceArn=arn) if query.only_own else None
+    if answer is None:
+        return False
+    return not Owner(only_own=True).owns(aws, Resource(kinds.LOG_GROUP, name, arn, answer.get("tags") or {}))
 
 
 def _matches(group: Raw, begin: str, reasons: Mapping[str, str]) -> bool:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput
@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import traces
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep import ec2, names, others
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.sweep.model import Aliases, Kind, Left, Query, Zone
 
@@ -44,6 +45,7 @@ def query(params: Mapping[str, Any]) -> Query:
         tuple(Aliases(item["zone"], item["zone_id"], tuple(item["names"]), tuple(item["targets"])) for item in params["aliases"]),
         tuple(params["keep"]),
         params["timeout"],
+        params["only_own"],
     )
     if not (result.tags or result.clusters or result.log_groups or result.zones or result.aliases):
         raise InvalidInput("tags, clusters, log_groups, records and aliases are empty, which would match everything; set at least one")
@@ -57,6 +59,7 @@ def query(params: Mapping[str, Any]) -> Query:
 
 def sweep(aws: Aws, wanted: Query, check_mode: bool) -> Result:
     """Delete what matches. Raises ``NotReady`` for resources that remain at the deadline, and ``Conflict`` for those that a sweep never deletes."""
+    wanted = _without_foreign_clusters(aws, wanted)
     everything = _found(aws, wanted, KINDS)
     found = [left for left in everything if not left.ends]
     doomed = [left for left in found if not left.is_kept(wanted.keep)]
@@ -74,6 +77,12 @@ def sweep(aws: Aws, wanted: Query, check_mode: bool) -> Result:
         ending=[left.facts() | {"ends": left.ends} for left in everything if left.ends],
         addresses=_addresses(found),
     )
+
+
+def _without_foreign_clusters(aws: Aws, wanted: Query) -> Query:
+    """The controllers of a foreign cluster with our name set the same tags as ours."""
+    clusters = [name for name in wanted.clusters if not wanted.only_own or traces.had_cluster(aws, name)]
+    return replace(wanted, clusters=tuple(clusters))
 
 
 def _delete_all(aws: Aws, wanted: Query) -> None:

@@ -26,6 +26,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.copy.mode
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.promote import promote
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import ensure as repositories
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import options as repository_options
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state import history
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.history import Revision
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Registry
@@ -47,10 +49,8 @@ def send(images: Collection[str], running: Collection[str], second: Registry, ac
     copies = [Image(source, _in(second, source), (_tag(source),)) for source in map(Reference.parse, images)]
     if ecr.is_ecr(second.host) and copies:
         wanted = tuple(map(_repository, sorted({each.destination.repository for each in copies})))
-        if (
-            repositories.ensure(Aws(AwsAccess(ecr.region_of(second.host), second.profile)), repository_options.Request(wanted), check_mode).changed
-            and check_mode
-        ):
+        aws = Aws(AwsAccess(ecr.region_of(second.host), second.profile))
+        if repositories.ensure(aws, _own(wanted), check_mode).changed and check_mode:
             return True, []
     access = _with(access, second)
     # Only with REQUIRE does an image that is there already get its later statements. It refuses an image without any.
@@ -85,6 +85,13 @@ def _drop_repeats(copies: Sequence[Image], access: Access) -> list[str]:
             except SlipwayError as error:
                 warnings.append(f"the copy of {copy.source} keeps repeated attestations: {error.message}")
     return warnings
+
+
+def _own(wanted: Sequence[repository_options.Repository]) -> repository_options.Request:
+    """The tags name no environment: several may share a repository, and it outlives each."""
+    owner = Owner.marking({})
+    marked = tuple(replace(repository, tags=owner.tags) for repository in wanted)
+    return repository_options.Request(marked, owner=owner, kind=kinds.BACKUP_REPOSITORY)
 
 
 def fetch(images: Mapping[str, str], running: Collection[str], second: Registry | None, access: Access) -> list[str]:

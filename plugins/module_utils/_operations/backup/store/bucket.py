@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, Denied, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import errors
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import errors, tags
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import object_storage
@@ -22,6 +22,7 @@ Statement = dict[str, Any]
 _LIST = ["s3:GetBucketLocation", "s3:ListBucket"]
 _WRITE = ["s3:AbortMultipartUpload", "s3:DeleteObject", "s3:GetObject", "s3:PutObject"]
 _RULE = "slipway-backups"
+_UNSET = ("NoSuchBucketPolicy", "NoSuchLifecycleConfiguration", "NoSuchTagSet", "ObjectLockConfigurationNotFoundError")
 
 
 def policy(statements: Sequence[Statement]) -> dict[str, Any]:
@@ -87,7 +88,13 @@ def _is_ours(place: InBucket, environment: str) -> bool:
         return bool(read_json(found["Policy"], "the bucket's policy").get("Id") == _policy_id(environment))
     with place.told("s3:ListBucket"):
         empty = not place.client.list_objects_v2(**place.where, MaxKeys=1).get("Contents")
-    return empty and bool(_lock(place))
+    return empty and bool(_lock(place)) and not _has_foreign_tags(place)
+
+
+def _has_foreign_tags(place: InBucket) -> bool:
+    """``s3_bucket`` sets all of our tags in one call."""
+    its_tags = tags.mapping(_setting(place, "get_bucket_tagging", "s3:GetBucketTagging").get("TagSet"))
+    return bool(its_tags) and not tags.ours(its_tags)
 
 
 def check_lock(place: object_storage.ObjectStorage, managed: bool) -> list[str]:
@@ -134,6 +141,6 @@ def _setting(place: InBucket, operation: str, permission: str) -> Mapping[str, A
         try:
             return dict(getattr(place.client, operation)(**place.where))
         except place.client.exceptions.ClientError as error:
-            if errors.code_of(error) in ("NoSuchBucketPolicy", "NoSuchLifecycleConfiguration", "ObjectLockConfigurationNotFoundError"):
+            if errors.code_of(error) in _UNSET:
                 return {}
             raise

@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.conn
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import pod_identity
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam import ensure as roles
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.iam.options import Request, Role
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Owner
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm.catalog import VELERO_ACCOUNT
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import Bucket, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import bucket
@@ -59,7 +60,7 @@ def retire(given: Given, shared_in_use: bool, check_mode: bool, progress: Progre
     armed = {name: policies for name, policies in _roles(aws, given).items() if policies and name not in spared}
     past = [name for name, policies in armed.items() if not name.endswith("-read") and own not in policies]
     names = sorted({*past, *(armed.keys() & {writer, reader})})
-    emptied = Request(tuple(Role(name, inline_policies={}) for name in names))
+    emptied = Request(tuple(Role(name, inline_policies={}, tags=_owner(given).tags) for name in names))
     return bool(names) and roles.ensure(aws, emptied, check_mode).changed
 
 
@@ -77,9 +78,9 @@ def _ensure(aws: Aws, given: Given, name: str, statements: Sequence[bucket.State
         trust=bucket.policy([trust | {"Condition": {"StringEquals": {"aws:SourceAccount": given.aws["account"]}}}]),
         managed_policies=(),
         inline_policies={"store": bucket.policy(statements)},
-        tags=given.secrets["tags"] | {_OURS: given.environment},
+        tags=_owner(given).tags,
     )
-    made = roles.ensure(aws, Request((role,)), check_mode)
+    made = roles.ensure(aws, Request((role,), owner=_owner(given)), check_mode)
     wanted = {"namespace": namespace, "service_account": service_account, "role_arn": made.roles.get(role.name, {}).get("arn") or role.name}
     associated = _associate(aws, given, [wanted | {"target_role_arn": None, "session_tags": None}], check_mode)
     if (made.changed or associated) and not check_mode:
@@ -92,13 +93,15 @@ def remove(given: Given, check_mode: bool, progress: Progress) -> bool:
     aws = _aws(given, progress)
     associated = _associate(aws, given, [], check_mode)
     names = sorted({*_roles(aws, given), _role_of_velero(given)})
-    return roles.ensure(aws, Request(tuple(map(Role, names)), absent=True), check_mode).changed or associated
+    request = Request(tuple(map(Role, names)), absent=True, owner=_owner(given))
+    return roles.ensure(aws, request, check_mode).changed or associated
 
 
 def _associate(aws: Aws, given: Given, associations: Sequence[dict[str, Any]], check_mode: bool) -> bool:
     """Ensure the associations; without any, remove all of this environment's backups."""
     ours = {_OURS: given.environment}
     params = {"cluster": given.eks, "associations": associations, "tags": given.secrets["tags"] | ours, "purge_tags": False, "purge_only": ours}
+    params["only_own"] = True
     return pod_identity.task(aws, params | {"state": "present" if associations else "absent", "purge": not associations}, check_mode).changed
 
 
@@ -115,12 +118,17 @@ def _shared(given: Given) -> tuple[str, str]:
 def _roles(aws: Aws, given: Given) -> dict[str, str]:
     """Return the environment's roles for backups, each with the text of its policies."""
     tag, shared = {"Key": _OURS, "Value": given.environment}, _shared(given)
-    own = [each for each in roles.all_roles(aws) if tag in (each.get("Tags") or ()) or each["RoleName"] in shared]
+    named = [each for each in roles.all_roles(aws) if tag in (each.get("Tags") or ()) or each["RoleName"] in shared]
+    own = [role for role in named if _owner(given).owns(aws, roles.as_resource(role))]
     return {each["RoleName"]: "".join(map(str, each.get("RolePolicyList") or ())) for each in own}
 
 
 def _role_of_velero(given: Given) -> str:
     return f"slipway-{given.environment}-velero-backups"
+
+
+def _owner(given: Given) -> Owner:
+    return Owner.marking(given.secrets["tags"] | {_OURS: given.environment})
 
 
 def _aws(given: Given, progress: Progress) -> Aws:
