@@ -68,7 +68,7 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     found = dict(zip(looked_at, aws.together(lambda key: _read(aws, cluster, ids[key]), looked_at), strict=True))
     kept = _spared({key: there[key] for key in others}, found, params["purge_only"])
     gone = [key for key in found if (absent if key in asked else key not in kept)]
-    gone = _guarded(aws, Owner.of(params), found, () if absent else asked, gone)
+    gone = _guarded(aws, params, found, asked, gone)
     changes = [] if absent else [_change(key, given, found.get(key), params) for key, given in asked.items()]
     result = _result(changes, {key: found[key] for key in gone}, kept)
     if not check_mode and result.changed:
@@ -78,9 +78,16 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     return result
 
 
-def _guarded(aws: Aws, owner: Owner, found: Mapping[Key, Any], changed: Iterable[Key], gone: list[Key]) -> list[Key]:
+def _guarded(
+    aws: Aws,
+    params: Mapping[str, Any],
+    found: Mapping[Key, Any],
+    asked: Iterable[Key],
+    gone: list[Key],
+) -> list[Key]:
     """Refuse to change foreign associations, and return those of ``gone`` that may be deleted."""
-    owner.guard(aws, [as_resource(found[key]) for key in changed if key in found], deleting=False)
+    owner = Owner.of(params)
+    owner.guard(aws, [as_resource(found[key]) for key in asked if key in found and key not in gone], deleting=False)
     spared = owner.guard(aws, [as_resource(found[key]) for key in gone], deleting=True)
     return [key for key in gone if name_of(key) not in spared]
 
