@@ -72,12 +72,15 @@ options:
         type: str
         required: true
       type:
-        description: >-
-          Kind of the receiver. SNS can't send to V(pagerduty) or V(slack). V(webhook) gets its own format, and must
-          confirm the subscription.
+        description: Kind of the receiver. SNS can't send to V(pagerduty). V(webhook) gets its own format, and must confirm the subscription.
         type: str
         required: true
-        choices: [webhook, email, pagerduty, slack]
+        choices: [webhook, email, pagerduty]
+      format:
+        description: Format of a V(webhook). SNS can't send any but its own.
+        type: str
+        choices: [slack]
+        version_added: 0.1.0
       severities:
         description: "Alerts that it gets: V(page) if somebody must act now, V(ticket) for all others."
         type: list

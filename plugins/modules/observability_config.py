@@ -102,7 +102,12 @@ options:
         description: Kind of the receiver.
         type: str
         required: true
-        choices: [webhook, email, pagerduty, slack]
+        choices: [webhook, email, pagerduty]
+      format:
+        description: With V(slack), a V(webhook) gets messages for an incoming webhook of Slack.
+        type: str
+        choices: [slack]
+        version_added: 0.1.0
       severities:
         description: "Alerts that it gets: V(page) for those with the label C(severity) V(page) or V(critical), V(ticket) for all others."
         type: list

@@ -66,6 +66,11 @@ class Secret:
     file: str
 
 
+def kind_of(item: Values) -> str:
+    """A webhook in the format of Slack is a kind of its own for Alertmanager."""
+    return str(item.get("format") or item["type"])
+
+
 def configuration(receivers: Sequence[Values]) -> Config:
     """Create Alertmanager's configuration, or {} without receivers."""
     check(receivers, _TAKES)
@@ -110,7 +115,16 @@ def exposed(receivers: Sequence[Values]) -> list[str]:
         f"receivers[{index}] ({item['name']}): `url` is a credential, and each reader of the cluster sees it; "
         "store it as a secret, and name that in `url_secret`"
         for index, item in enumerate(receivers)
-        if item["url"] and (item["type"] == "slack" or (item["type"] == "webhook" and detector.shape(item["url"])))
+        if item["url"] and (kind_of(item) == "slack" or (kind_of(item) == "webhook" and detector.shape(item["url"])))
+    ]
+
+
+def unformatted(receivers: Sequence[Values]) -> list[str]:
+    """Return a warning for each webhook of Slack that would get a format which Slack refuses."""
+    return [
+        f"receivers[{index}] ({item['name']}): Slack takes only its own format, which needs Alertmanager: format: slack"
+        for index, item in enumerate(receivers)
+        if kind_of(item) == "webhook" and (item["url"] or "").startswith("https://hooks.slack.com/")
     ]
 
 
@@ -147,9 +161,9 @@ def _route(name: str, severity: str, paged: bool) -> Config:
 
 
 def _receiver(item: Values) -> Config:
-    create = {"webhook": _webhook, "email": _email, "pagerduty": _pagerduty, "slack": _slack}[item["type"]]
+    create = {"webhook": _webhook, "email": _email, "pagerduty": _pagerduty, "slack": _slack}[kind_of(item)]
     # A heartbeat that ends is no news for its receiver: the silence is.
-    return {"name": item["name"], f"{item['type']}_configs": [{"send_resolved": not item["heartbeat"], **create(item)}]}
+    return {"name": item["name"], f"{kind_of(item)}_configs": [{"send_resolved": not item["heartbeat"], **create(item)}]}
 
 
 def _webhook(item: Values) -> Config:
@@ -204,7 +218,9 @@ def check(receivers: Sequence[Values], takes: Takes) -> None:
 
 def _fault(item: Values, takes: Takes) -> str:
     """Return the first problem of a receiver, or "". Never quote a URL: it may contain a credential."""
-    required, optional = takes[item["type"]]
+    if item.get("format") and item["type"] != "webhook":
+        return "only a webhook has a `format`; write type: webhook"
+    required, optional = takes[kind_of(item)]
     given = {key for key in ("url", "to", "from", "smarthost", "username", *_SECRET_URL) if item[key]}
     given |= {"secret"} if _has_secret(item) else set()
     if fault := _secret_url_fault(item, optional):
@@ -212,8 +228,8 @@ def _fault(item: Values, takes: Takes) -> str:
     given |= {"url"} if given & {*_SECRET_URL} else set()
     if item["secret"] and item["secret_file"]:
         return "both `secret` and `secret_file` are given; keep one"
-    if item["type"] == "slack" and "url" not in given:
-        return "a receiver of type slack needs `url_secret` or `url_file`, with the address of an incoming webhook"
+    if kind_of(item) == "slack" and "url" not in given:
+        return "a receiver for Slack needs `url_secret` or `url_file`, with the address of an incoming webhook"
     if missing := [key for key in required if key not in given]:
         return f"a receiver of type {item['type']} needs `{missing[0]}`" + (" or `secret_file`" if missing[0] == "secret" else "")
     if foreign := sorted(given - {*required, *optional}):

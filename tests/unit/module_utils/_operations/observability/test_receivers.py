@@ -148,7 +148,7 @@ def test_a_credential_in_a_plain_address_gives_a_warning() -> None:
 
 
 def test_slack_reads_its_address_from_the_mounted_secret() -> None:
-    given = [receiver("chat", type="slack", url_secret="slack-url")]
+    given = [receiver("chat", type="webhook", format="slack", url_secret="slack-url")]
     config, [secret] = receivers.configuration(given), receivers.secrets(given)
     [slack] = config["receivers"][1]["slack_configs"]
     assert (slack["api_url_file"], slack["send_resolved"], secret.secret) == (secret.path, True, "slack-url")
@@ -156,9 +156,15 @@ def test_slack_reads_its_address_from_the_mounted_secret() -> None:
     assert receivers.exposed(given) == []
 
 
+def test_a_webhook_of_slack_is_told_its_format() -> None:
+    [warning] = receivers.unformatted([receiver("chat", type="webhook", url=CHAT)])
+    assert (warning.endswith("format: slack"), CHAT in warning) == (True, False)
+    assert receivers.unformatted([receiver("chat", type="webhook", format="slack", url=CHAT)]) == []
+
+
 def test_the_address_of_slack_is_a_credential() -> None:
-    [warning] = receivers.exposed([receiver("chat", type="slack", url="https://chat.example.org/a")])
+    [warning] = receivers.exposed([receiver("chat", type="webhook", format="slack", url="https://chat.example.org/a")])
     assert "url_secret" in warning
     assert "example.org" not in warning
     with pytest.raises(InvalidInput, match="needs `url_secret` or `url_file`"):
-        receivers.configuration([receiver("chat", type="slack", secret="slack-url")])
+        receivers.configuration([receiver("chat", type="webhook", format="slack", secret="slack-url")])
