@@ -70,7 +70,14 @@ class Folders:
 
     @property
     def inventory(self) -> Path:
-        return self.checkout / "inventories" / self.environment
+        """An example, such as that of a company, can be rehearsed by its name, too."""
+        own, example = (self.checkout / folder / self.environment for folder in ("inventories", "examples"))
+        return example if not own.exists() and (example / "hosts.yml").exists() else own
+
+    @property
+    def stand_ins(self) -> Path:
+        """Has the variables with the ids of the stand-ins for a company's resources."""
+        return self.around / "stand-ins.json"
 
     @property
     def name(self) -> str:

@@ -44,6 +44,25 @@
         dest: "{{ rehearsal_around }}/backups.json"
         mode: "0644"
 
+    - name: Write the settings that name resources of a company
+      ansible.builtin.copy:
+        content: "{{ __named | to_nice_json }}"
+        dest: "{{ rehearsal_around }}/company.json"
+        mode: "0600"
+      vars:
+        __named:
+          aws_account_id: "{{ aws_account_id | string }}"
+          aws_permissions_boundary: "{{ aws_permissions_boundary | default('') }}"
+          eks_cluster: "{{ eks_cluster | default('') }}"
+          eks_name: "{{ eks_name }}"
+          eks_vpc: "{{ eks_vpc | default({}) }}"
+          eks_zones: "{{ __zones }}"
+          ingress_aws: "{{ ingress_aws | default({}) }}"
+          ingress_dns: "{{ ingress_dns | default({}) }}"
+          postgres_clients: "{{ postgres_clients | default([]) }}"
+          slipway_domain: "{{ slipway_domain }}"
+          slipway_services: "{{ slipway_services }}"
+
     - name: Ensure the certificates of the registry
       slipway.platform.local_ca:
         path: "{{ __tls }}"

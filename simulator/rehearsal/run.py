@@ -22,6 +22,7 @@ from typing import Any
 from simulator import files, playbook
 from simulator.permissions import Permissions
 from simulator.rehearsal import account, backups, facts, lock, loss, process, report, resolver, role
+from simulator.rehearsal.company import Company
 from simulator.rehearsal.facts import Folders, RehearsalError
 from simulator.world.parts import Part
 
@@ -88,6 +89,8 @@ class Rehearsal:
             asked = _asked(state["url"], len(before[0]), len(before[1]), exemption)
         finally:
             _limit(state["url"], None)  # the user's shell may do anything in this account
+        if self.folders.stand_ins.exists():
+            self.company().publish(self.folders.state / "results")
         of_pods = [each.partition(":")[0] for each in asked.notes if f"{lost}." in each.partition(":")[0] and "the gate for pods" in each]
         signed = [f"{each.service} {each.operation}" for each in asked.calls if each.region == lost]
         return ran, replace(asked, lost=[*refused, *of_pods, *signed]) if lost else asked
@@ -127,6 +130,9 @@ class Rehearsal:
         known = facts.read(folders.facts)
         _limit(state["url"], None)  # a run that was killed has left its limit
         assumed = account.prepare(state["url"], Path(state["credentials_file"]).read_text(), known)
+        variables_of_company, of_company = self.company().prepare()
+        files.write(folders.stand_ins, json.dumps(variables_of_company))
+        assumed += of_company
         self.say(f"Assumed to exist in account {known.account}: {'; '.join(assumed) or 'nothing'}.")
         keys = Path(state["credentials_file"]).read_text()
         files.write(folders.credentials, account.with_profile(keys, known.profile) + account.other_profile(state["url"], keys, known))
@@ -134,6 +140,11 @@ class Rehearsal:
         variables = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in {**self._environment(), **region}.items())
         whose = f"export AWS_PROFILE={shlex.quote(known.profile)}" if known.profile else "unset AWS_PROFILE"
         files.write(folders.variables, f"{whose}\n{variables}", 0o644)
+
+    def company(self) -> Company:
+        state, region = process.state(self.folders.world), facts.read(self.folders.facts).region
+        client = account.clients(state["url"], Path(state["credentials_file"]).read_text(), region)
+        return Company(client, json.loads((self.folders.around / "company.json").read_text()))
 
     def _environment(self) -> dict[str, str]:
         """Return the environment variables that connect a run to this simulated AWS."""
@@ -171,6 +182,7 @@ class Rehearsal:
         ours = {"slipway_state_dir": str(self.folders.state), "eks_api_reachable": not self.outside}
         known = facts.read(self.folders.facts)
         ours |= backups.variables(self.folders.around, known.region, known.account)
+        ours |= json.loads(self.folders.stand_ins.read_text()) if self.folders.stand_ins.exists() else {}
         argv = [f"--inventory={self.folders.inventory}", "--extra-vars", json.dumps(ours)]
         own = {name: value for name, value in os.environ.items() if not name.upper().startswith(_USERS_OWN)}
         return playbook.run(self.folders.checkout, wanted.playbook, [*argv, *wanted.arguments], {**own, **environment}, self.folders.record)

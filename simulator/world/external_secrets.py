@@ -69,10 +69,14 @@ class ExternalSecrets:
 
     def _operator(self, cluster: Cluster, held: EksCluster) -> stores.Operator:
         now = self._simulator.world.clock.now()
-        pods = [each for each in cluster.find(_POD, namespace=_OPERATOR[0]) if each["spec"].get("serviceAccountName") == _OPERATOR[1]]
+        usual, name = _OPERATOR
+        running = cluster.find(_POD, fields=f"spec.serviceAccountName={name}")
+        # On a shared cluster, its namespace ends with the name of an environment.
+        account = min((pod["metadata"]["namespace"] for pod in running), default=usual), name
+        pods = [pod for pod in running if pod["metadata"]["namespace"] == account[0]]
         with self._simulator.lock:
-            informed = self._pods.informed(pods, access.association(held, *_OPERATOR, now) is not None)
-        return stores.Operator(held, frozenset(self._simulator.regions), _OPERATOR, lambda space, name: cluster.get(_ACCOUNT, space, name), now, informed)
+            informed = self._pods.informed(pods, access.association(held, *account, now) is not None)
+        return stores.Operator(held, frozenset(self._simulator.regions), account, lambda space, name: cluster.get(_ACCOUNT, space, name), now, informed)
 
     def _validate(self, cluster: Cluster, store: Object, operator: stores.Operator) -> list[str]:
         if not stores.is_managed(store):

@@ -47,6 +47,16 @@ POOLS: Object = {
         "versions": [{"name": "v1", "served": True, "storage": True, "schema": _SCHEMA}],
     },
 }
+# And its own classes for them: https://docs.aws.amazon.com/eks/latest/userguide/create-node-class.html
+CLASSES: Object = {
+    **POOLS,
+    "metadata": {"name": "nodeclasses.eks.amazonaws.com"},
+    "spec": {
+        **POOLS["spec"],
+        "group": "eks.amazonaws.com",
+        "names": {"kind": "NodeClass", "plural": "nodeclasses", "singular": "nodeclass", "listKind": "NodeClassList"},
+    },
+}
 
 
 class Nodes:
@@ -70,8 +80,8 @@ class Nodes:
         """Reconcile the nodes once. Raises WorldError if the cluster doesn't answer; the next call tries again."""
         with self._simulator.lock:
             held = self._adopted.held
-            pools = (held[1].shown.get("computeConfig") or {}).get("nodePools") if held else None
-        if held is None or not pools:
+            is_auto = held is not None and held[1].auto
+        if held is None or not is_auto:
             self._held = None
             return
         cluster = self._connection.to(self._adopted.kubeconfig)
@@ -87,6 +97,7 @@ class Nodes:
     def _begin(self, cluster: Cluster, nodes: Sequence[Object]) -> None:
         """Keep the first node that has a zone, and cordon the others until they are needed."""
         cluster.apply(POOLS)
+        cluster.apply(CLASSES)
         self._comes, self._settled = None, 0.0
         workers = [node for node in nodes if zone_of(node)]
         for node in workers[1:]:

@@ -24,6 +24,11 @@ spec:
                 scheme: {type: string, enum: [internal, internet-facing]}
                 ipAddressType: {type: string, enum: [ipv4, dualstack, dualstack-without-public-ipv4]}
                 loadBalancerSubnetsSelector: {type: object, additionalProperties: {type: array, items: {type: string}}}
+                loadBalancerSubnets:
+                  type: array
+                  items: {type: object, properties: {identifier: {type: string}}}
+                # Accepted, without effect.
+                wafV2: {type: object, required: [webACL], properties: {webACL: {type: string}}}
                 sourceRanges: {type: array, items: {type: string}}
                 tags: {type: object, additionalProperties: {type: string}}
                 loadBalancerAttributes: &attributes

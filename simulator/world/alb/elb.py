@@ -150,7 +150,7 @@ class Elb:
 
     def _make(self, wanted: Wanted, scheme: str) -> Any:
         elb, ec2 = elbv2_backends[self._account][self._region], ec2_backends[self._account][self._region]
-        vpc, subnets = self._subnets(scheme, wanted.spec.get("loadBalancerSubnetsSelector") or {})
+        vpc, subnets = self._subnets(scheme, wanted.spec)
         short = _short(self._cluster, wanted.namespace, wanted.name)
         name = f"k8s-{_plain(wanted.namespace)[:8]}-{_plain(wanted.name)[:8]}-{short}"
         tags = self._tags(wanted.namespace, wanted.name, "ManagedLBSecurityGroup")
@@ -161,7 +161,10 @@ class Elb:
         balancer.canonical_hosted_zone_id = ZONES.get(self._region, "ZSIMULATED0ALB")
         return balancer
 
-    def _subnets(self, scheme: str, selector: Mapping[str, list[str]]) -> tuple[str, list[str]]:
+    def _subnets(self, scheme: str, spec: Mapping[str, Any]) -> tuple[str, list[str]]:
+        """Named subnets come before tags (the controller's guide, "LoadBalancerConfiguration")."""
+        named = {subnet["identifier"] for subnet in spec.get("loadBalancerSubnets") or ()}
+        selector = spec.get("loadBalancerSubnetsSelector")
         cluster = state_of(self._simulator.world, self._account, self._region).clusters.get(self._cluster)
         if cluster is None:
             raise UnmetError(f"there is no cluster {self._cluster}")
@@ -170,7 +173,8 @@ class Elb:
         by_zone: dict[str, str] = {}
         for subnet in ec2_backends[self._account][self._region].describe_subnets():
             tags = {tag["key"]: tag["value"] for tag in subnet.get_tags()}
-            if subnet.vpc_id == vpc and all(tags.get(key) in values for key, values in selector.items()):
+            has_tags = all(tags.get(key) in values for key, values in selector.items())
+            if subnet.vpc_id == vpc and (subnet.id in named if named else has_tags):
                 by_zone.setdefault(subnet.availability_zone, subnet.id)
         if len(by_zone) < 2:
             raise UnmetError(f"unable to resolve at least two subnets of {vpc} in different zones ({len(by_zone)} match tags: {sorted(selector)})")

@@ -54,6 +54,9 @@ _OF_BACKUPS = """
     PutBucketPublicAccessBlock PutBucketTagging PutBucketVersioning PutLifecycleConfiguration PutObject
 """
 OF_AMAZON_AWS |= {f"s3:{name}" for name in _OF_BACKUPS.split()}
+OF_AMAZON_AWS |= {"iam:ListInstanceProfilesForRole", "iam:ListRolePolicies"}  # iam_role_info
+# _infra/aws/ownership talks to these services, but makes this call only to others.
+OF_A_NEIGHBOUR = {f"{prefix}:ListTagsForResource" for prefix in ("eks", "elasticfilesystem", "route53")}
 OF_PROMQL = {"cloudwatch:GetMetricData", "cloudwatch:ListMetrics"}  # its queries are signed requests, not calls of boto3
 WITHHELD = {f"{prefix}:{name}" for table in (TEARDOWN, OF_OPTIONS_THAT_NO_ROLE_SETS) for prefix, names in table.items() for name in names.split()}
 
@@ -101,6 +104,7 @@ def granted():
 def test_the_permissions_are_those_of_the_calls_in_the_code():
     requests = [(method, kind, rest) for method in ("GET", "HEAD", "POST", "PUT") for kind in ("manifests", "blobs", "tags") for rest in ("", "uploads/")]
     needed = called() | OF_AMAZON_AWS | OF_PROMQL | {"iam:PassRole"} | {action for each in requests for action in ecr_access.actions(*each)}
+    needed -= OF_A_NEIGHBOUR
     assert sorted(needed - WITHHELD - granted()) == [], f"allow these in {role.FILES}, or list them above if no job of the pipeline needs them"
     assert sorted(granted() - (needed - WITHHELD)) == [], f"no call needs these: remove them from {role.FILES}"
 
