@@ -21,6 +21,7 @@ action_groups:
     - eks_kubeconfig
     - eks_nodegroup
     - eks_pod_identity_association
+    - existing_vpc
     - external_dns_records
     - gateway_load_balancer_info
     - iam_principal_info
@@ -76,6 +77,11 @@ action_groups:
     - vault_secrets
     - metadata:
         extend_group: [kubernetes.core.helm, kubernetes.core.k8s]
+  # Patches can be given once, for group/slipway.platform.patched in module_defaults. Each names its set of objects.
+  patched:
+    - backup_jobs
+    - k8s_apply
+    - resource_server
   # What registries are reached with can be said once, for group/slipway.platform.registry_access in module_defaults.
   registry_access:
     - image_import

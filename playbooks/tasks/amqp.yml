@@ -3,7 +3,9 @@
   ansible.builtin.import_role:
     name: slipway.platform.amqp
     public: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     amqp_kubeconfig: "{{ slipway.kubeconfig }}"
     amqp_namespace: "{{ slipway.namespaces.amqp }}"

@@ -4,7 +4,9 @@
     name: slipway.platform.backup
     public: false
     rolespec_validate: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     backup_settings: "{{ slipway.backups }}"
     backup_registry: "{{ slipway.registry }}"

@@ -43,6 +43,7 @@
     __steps:
       - unreachable.yml: "{{ slipway.opening.unreachable }}"
       - balancer.yml: "{{ slipway.opening.balancer }}"
+      - own_certificate.yml: "{{ slipway.opening.own_certificate }}"
       # If the cluster does not answer yet, the role ingress checks it later.
       - gateway.yml: "{{ slipway.opening.gateway and __slipway_lease.held | default(true) }}"
       - claims.yml: "{{ slipway.opening.claims }}"

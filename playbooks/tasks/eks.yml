@@ -9,12 +9,17 @@
 - name: Ensure the EKS cluster
   ansible.builtin.include_role:
     name: slipway.platform.eks
-    apply: {tags: eks}
+    apply:
+      tags: eks
+      module_defaults:
+        group/slipway.platform.patched: "{{ slipway.patches.roles }}"
+        slipway.platform.iam_role: "{{ slipway.iam }}"
   vars:
-    eks_environment: "{{ aws_cluster_environment | default(slipway_environment) }}"
+    eks_environment: "{{ slipway.cluster_environment }}"
     eks_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
     eks_oidc: "{{ __slipway_oidc }}"
     eks_shared_storage: "{{ slipway.shares_volumes }}"
+    eks_pod_roles: "{{ slipway.pod_roles }}"
     eks_tags: "{{ aws_tags | default({}) }}"
     eks_auto_mode_vcpus: "{{ (__slipway_estimate | default({})).auto_mode_vcpus | default(2, true) }}"
   tags: eks

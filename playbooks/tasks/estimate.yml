@@ -29,12 +29,12 @@
     __slipway_estimated_cluster:
       version: "{{ eks_version | default(omit) }}"
       zones: "{{ eks_zones }}"
-      nat: "{{ eks_nat | default(omit) }}"
+      nat: "{{ slipway.estimated_cluster.nat }}"
       interface_endpoints: "{{ eks_interface_endpoints | default(omit) }}"
       nodes: "{{ eks_nodes | default(omit) }}"
       nodegroups: "{{ eks_nodegroups | default(omit) }}"
       addons: "{{ eks_addons | default(omit) }}"
-      shared_as: "{{ aws_cluster_environment if slipway.shares_cluster else omit }}"
+      shared_as: "{{ slipway.estimated_cluster.shared_as }}"
     __slipway_estimated_database:
       instance_class: "{{ postgres_instance_class | default(omit) }}"
       multi_az: "{{ postgres_multi_az | default(omit) }}"

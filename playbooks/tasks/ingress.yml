@@ -5,7 +5,10 @@
     tasks_from: "{{ __slipway_part | default('main') }}"
     public: false
     rolespec_validate: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
+    slipway.platform.iam_role: "{{ slipway.iam }}"
   vars:
     ingress_kubeconfig: "{{ slipway.kubeconfig }}"
     ingress_namespace: "{{ slipway.namespaces.ingress }}"
@@ -21,8 +24,8 @@
     ingress_login: "{{ slipway.login_of_services }}"
     ingress_mesh: "{{ slipway.mesh.joins or __slipway_mesh_needed.mesh | default(false) }}"
     ingress_otlp_url: "{{ slipway.otlp_url }}"
-    ingress_cidrs: >-
-      {{ [slipway.cluster.vpc.cidr] if slipway.cluster.vpc is defined else __slipway_alb.cidrs | default([]) }}
+    ingress_cidrs: "{{ slipway.vpc_cidrs or __slipway_alb.cidrs | default([]) }}"
+    ingress_subnets: "{{ slipway.balancer_subnets }}"
     ingress_tags: "{{ slipway.tags }}"
     ingress_tags_allowed: "{{ slipway.cluster.user_tags | default(__slipway_alb.tags_allowed) | default(false) }}"
   tags: ingress

@@ -3,7 +3,9 @@
   ansible.builtin.import_role:
     name: slipway.platform.mysql
     public: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     mysql_kubeconfig: "{{ slipway.kubeconfig }}"
     mysql_namespace: "{{ slipway.namespaces.mysql }}"

@@ -7,7 +7,10 @@
     name: slipway.platform.observability
     public: false
     rolespec_validate: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
+    slipway.platform.iam_role: "{{ slipway.iam }}"
   vars:
     observability_provider: "{{ __slipway_observability_provider }}"
     observability_profile: "{{ __slipway_observability_profile }}"

@@ -4,7 +4,9 @@
     name: slipway.platform.postgres
     public: false
     rolespec_validate: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     postgres_kubeconfig: "{{ slipway.kubeconfig }}"
     postgres_namespace: "{{ slipway.namespaces.postgres }}"

@@ -4,7 +4,9 @@
     name: slipway.platform.redis
     tasks_from: "{{ __slipway_part | default('main') }}"
     public: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     redis_kubeconfig: "{{ slipway.kubeconfig }}"
     redis_namespace: "{{ slipway.namespaces.redis }}"

@@ -39,6 +39,8 @@
         release_scope: "{{ __slipway_scope }}"
         release_admission: "{{ slipway.admission }}"
         release_mesh: "{{ slipway.mesh.release }}"
+        release_patches: "{{ slipway.patches.services }}"
+        release_aws_region: "{{ slipway.aws.region }}"
         release_dns: "{{ slipway.cluster.dns | default([]) }}"
         release_zones: "{{ slipway.cluster.zones_on_demand | default([]) }}"
         release_shared_storage_class: "{{ slipway.cluster.shared_storage_class | default('') }}"

@@ -3,7 +3,9 @@
   ansible.builtin.import_role:
     name: slipway.platform.s3
     public: false
-  module_defaults: {slipway.platform.debian_image: "{{ slipway.pinned_images }}"}
+  module_defaults:
+    slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     s3_kubeconfig: "{{ slipway.kubeconfig }}"
     s3_namespace: "{{ slipway.namespaces.s3 }}"

@@ -4,6 +4,9 @@
     name: slipway.platform.secrets
     public: false
     rolespec_validate: false
+  module_defaults:
+    group/slipway.platform.patched: "{{ slipway.patches.roles }}"
+    slipway.platform.iam_role: "{{ slipway.iam }}"
   vars:
     secrets_kubeconfig: "{{ slipway.kubeconfig }}"
     secrets_store_namespace: "{{ slipway.namespaces.store }}"

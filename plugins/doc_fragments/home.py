@@ -55,7 +55,7 @@ options:
         type: int
         default: 0
       aws:
-        description: C(account_id), C(region) and C(profile) for EKS.
+        description: C(account_id), C(region) and C(profile) for EKS, and C(existing) for a company's own cluster.
         type: dict
         default: {}
       paths:

@@ -70,6 +70,16 @@ options:
         description: V(schedule), V(timeZone), V(timeoutSeconds), V(suspend) and V(resources) of the scheduled jobs, by their name in C(metadata.slipway.cron).
         type: dict
         version_added: 0.1.0
+      aws_role:
+        description: ARN of an IAM role for the pods of the service, also of its workers, jobs and migrations. Needs EKS.
+        type: str
+        version_added: 0.1.0
+      aws_secrets:
+        description:
+          - Existing secrets of AWS Secrets Manager, by the name of a secret in C(score.yaml).
+          - A value is a name or an ARN, or a dictionary with C(secret) and C(key) for one entry of a secret in JSON.
+        type: dict
+        version_added: 0.1.0
   project_dir:
     description: Base directory for relative O(services[].source) paths. A source that is not there
       counts from the role or the playbook.

@@ -44,6 +44,13 @@ options:
     type: list
     elements: str
     default: []
+  existing:
+    description: >-
+      ARNs of certificates that others manage. The module only checks that they are issued and cover O(hostnames),
+      and returns them as RV(arn) and RV(other_arns). V(absent) never deletes them.
+    type: list
+    elements: str
+    version_added: 0.1.0
   superseded_kept:
     description:
       - Number of unused certificates to keep, for O(hostnames). If omitted, all stay.

@@ -23,7 +23,11 @@ options:
     description: Image with restic, from the role C(backup). Without it, there are no CronJobs.
     type: str
     default: ""
-extends_documentation_fragment: [slipway.platform.site, slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment:
+  - slipway.platform.site
+  - slipway.platform.patches
+  - slipway.platform.controller
+  - slipway.platform.step
 attributes:
   check_mode:
     description: Creates no repository and no CronJob.

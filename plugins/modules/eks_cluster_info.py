@@ -61,6 +61,14 @@ status:
   description: Status in EKS, such as V(ACTIVE); V(absent) if the cluster does not exist, V(unknown) if it could not be read.
   returned: success
   type: str
+version:
+  description: Version of Kubernetes.
+  returned: success
+  type: str
+dns_address:
+  description: Address of the cluster's DNS server.
+  returned: success
+  type: str
 platform_version:
   description: EKS platform version of the control plane.
   returned: success

@@ -56,6 +56,12 @@ options:
         description: Purchase option for the nodes. It cannot be changed later.
         type: str
         choices: [ON_DEMAND, SPOT]
+      launch_template:
+        description: >-
+          Name of an existing launch template, such as one that tags instances and volumes. A new group gets its
+          default version. It can't be changed, and it replaces O(nodegroups[].disk_size).
+        type: str
+        version_added: 0.1.0
       disk_size:
         description: Disk size of each node, in GiB. It cannot be changed later.
         type: int

@@ -57,6 +57,10 @@ options:
     description: With O(purge), only delete associations that have all of these tags. Environments that share a cluster then keep each other's associations.
     type: dict
     default: {}
+  purge_namespace:
+    description: With O(purge), only delete associations of this namespace.
+    type: str
+    version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.aws
   - slipway.platform.aws.tags

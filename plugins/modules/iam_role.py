@@ -23,6 +23,10 @@ extends_documentation_fragment:
   - slipway.platform.aws.own
   - slipway.platform.controller
 options:
+  permissions_boundary:
+    description: Boundary of each role that has no O(roles[].permissions_boundary).
+    type: str
+    version_added: 0.1.0
   roles:
     description: Roles to manage. Omitted properties are not compared and not changed.
     type: list

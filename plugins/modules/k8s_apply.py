@@ -41,6 +41,7 @@ options:
     version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.k8s_set
+  - slipway.platform.patches
   - slipway.platform.cluster
   - slipway.platform.controller
 attributes:

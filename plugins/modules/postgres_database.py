@@ -53,6 +53,26 @@ options:
         elements: str
         default: []
         version_added: 0.1.0
+  readers:
+    description:
+      - Logins that may read all tables of one database, also those that migrations create later.
+      - A reader that is no longer listed is locked out. If omitted, existing readers stay as they are.
+    type: list
+    elements: dict
+    version_added: 0.1.0
+    suboptions:
+      name:
+        description: Name of the reader. Its login is C(<name>_reader), and its secret in the store C(<name>.reader).
+        type: str
+        required: true
+      service:
+        description: Service whose database it may read.
+        type: str
+        required: true
+      resource:
+        description: Name of the database in C(score.yaml), if the service has several.
+        type: str
+        default: ""
   admin_extensions:
     description: Extensions that may be created although they are not trusted. The administrator creates these, and the database's owner all others.
     type: list

@@ -143,6 +143,11 @@ options:
         description: Name of the EKS cluster. If the cluster exists, it must have the tag C(slipway:cluster) with its name.
         type: str
         default: ""
+      existing:
+        description: Whether the cluster is a company's own. It must then exist, and needs no tag.
+        type: bool
+        default: false
+        version_added: 0.1.0
       kubeconfig:
         description: Kubeconfig of an earlier run. If the file exists, it must belong to that cluster.
         type: path
@@ -161,9 +166,15 @@ options:
         required: true
         choices:
           - account_plan
+          - aws_permissions_boundary
+          - aws_role
+          - aws_secrets
           - eks_access
+          - eks_cluster
           - eks_endpoint_public_cidrs
+          - eks_vpc
           - ingress_aws
+          - postgres_clients
           - promotion_builder
           - promotion_from
           - promotion_policy

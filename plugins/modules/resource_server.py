@@ -170,7 +170,7 @@ options:
     description: Time limit for all servers to become ready, in seconds.
     type: int
     default: 300
-extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.patches, slipway.platform.controller]
 attributes:
   check_mode:
     description: Only reads. The version of a binding that would be created is V(known-after-apply).

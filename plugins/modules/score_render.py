@@ -136,6 +136,11 @@ options:
         type: list
         elements: str
         default: []
+      aws_region:
+        description: Value of E(AWS_REGION) for services with O(services[].aws_role).
+        type: str
+        default: ""
+        version_added: 0.1.0
       scrape_namespaces:
         description: Namespaces whose pods may read a service's metrics, if its C(score.yaml) has a port with the name V(metrics).
         type: list
@@ -189,6 +194,7 @@ requirements:
   - jsonschema >= 4.25
 extends_documentation_fragment:
   - slipway.platform.score
+  - slipway.platform.patches
   - slipway.platform.controller
 """
 

@@ -17,6 +17,11 @@ description:
   - A secret that is scheduled for deletion is restored with its previous value if it is listed with O(state=present).
   - A secret that is a replica from another region is refused.
 options:
+  referenced:
+    description: Secrets of others, which must exist and are only described. Each has C(name) and C(source.secret).
+    type: list
+    elements: dict
+    version_added: 0.1.0
   secrets:
     description: Secrets to manage. Others are left alone.
     type: list
@@ -158,6 +163,15 @@ actions:
   returned: success
   type: list
   elements: str
+referenced:
+  description: Id of the current version of each secret of O(referenced), by its C(name).
+  returned: success
+  type: dict
+read_referenced:
+  description: IAM statements that permit reading the secrets of O(referenced).
+  returned: success
+  type: list
+  elements: dict
 shared:
   description: By requested name, the secret with the same O(secrets[].id) that is used instead.
   returned: success

@@ -48,6 +48,9 @@ BESIDE = ("--extra-vars", json.dumps({**SECRET, **EARLIER, "eks_endpoint_public_
 # Tasks and steps that prod skips, by the reason. All others of its playbook run.
 NOT_WANTED = {
     "cluster_provider is eks": ["node_image.yml", "prefetch.yml", "kind.yml", "late_observability.yml", "observability_facts.yml"],
+    "only an embedded cluster changes the order": ["cluster_early.yml", "start_together.yml", "release_first.yml"],
+    "all services are deployed, and none fails": ["other_images.yml", "release_failed.yml"],
+    "the user can read the state": ["without_state.yml"],
     "the inventory has a single host": ["Leave each environment to one host"],
     "the role eks tells the network": ["ingress_network.yml"],
     "the cluster is not OpenShift": ["openshift.yml"],
@@ -96,6 +99,12 @@ NOT_WANTED = {
         "slipway.platform.eks : Ensure the file system for shared volumes",
         "slipway.platform.eks : Apply the storage class of shared volumes",
     ],
+    "ACM issues the certificate": ["slipway.platform.ingress : files.yml"],
+    "tests/company has these": [
+        "own_certificate.yml",
+        "slipway.platform.ingress : dns/manual.yml",
+        "slipway.platform.eks : Ensure the pool of nodes with tags",
+    ],
     "nodes are Auto Mode's": [
         "slipway.platform.eks : Check the node groups",
         "slipway.platform.eks : Ensure the node groups",
@@ -117,10 +126,10 @@ NOT_WANTED = {
 AGAIN = {
     "sts GetCallerIdentity": 9,
     "ecr DescribeRepositories": 2,
-    "ecr GetAuthorizationToken": 8,  # one for each module that pushes
+    "ecr GetAuthorizationToken": 9,  # one for each module that pushes, also the pins of builds
     "eks DescribeCluster": 6,  # the cluster's module, its kubeconfig's, those of add-ons, and each association of pods
     "eks ListAddons": 2,  # the roles eks and observability
-    "eks ListPodIdentityAssociations": 3,
+    "eks ListPodIdentityAssociations": 4,  # secrets, backups twice, and the roles of services
     "iam GetAccountAuthorizationDetails": 6,  # backup_jobs also looks for outdated roles
     "iam ListRoles": 4,
     "kms ListAliases": 3,

@@ -74,7 +74,12 @@ def in_cluster(environment: Environment) -> Things:
     servers = [_servers(environment, kind) for kind in SERVERS]
     secrets = {
         "__secrets_account": {"account_id": "111122223333", "partition": "aws", "region": "eu-central-1"},
-        "__secrets_manager": {"shared": {}, "secrets": [{"name": each["name"], "version_id": "1"} for each in environment.role("secrets", "__secrets_in_aws")]},
+        "__secrets_manager": {
+            "shared": {},
+            "referenced": {},
+            "read_referenced": [],
+            "secrets": [{"name": each["name"], "version_id": "1"} for each in environment.role("secrets", "__secrets_in_aws")],
+        },
         "__secrets_iam": {"roles": {environment.role("secrets", "__secrets_role"): {"arn": "arn:role"}}},
     }
     postgres = {"__postgres_image": image, "__postgres_instance": {"endpoint": "database.example"}}

@@ -33,6 +33,7 @@
     settings: >-
       {{ {'domain': slipway.domain, 'quota': release_quota | default({}), 'log_storage': release_log_storage | default('')}
          | combine(release_settings | default({})) }}
+    patches: "{{ slipway.patches.services }}"
     stand_ins: true
   register: __goal
   when: __course.provisions

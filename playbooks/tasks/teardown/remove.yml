@@ -91,6 +91,14 @@
   when: __teardown.reached
   vars: {__slipway_deletes: true}
 
+- name: Remove the gateway class from a cluster that stays
+  slipway.platform.k8s_apply:
+    kubeconfig: "{{ __teardown_kubeconfig }}"
+    name: gateway-class
+    namespace: kube-system
+  when: __teardown.reached and __teardown.is_last and not __teardown.takes_cluster and ingress_provider == 'aws'
+  vars: {__slipway_deletes: true}
+
 - name: Remove the DNS records of orphaned load balancers
   slipway.platform.aws_sweep:
     clusters: "{{ __teardown.clusters }}"
@@ -106,6 +114,18 @@
   vars:
     __teardown_part: dns/absent
   when: slipway.dns.used and not (__teardown.reached and ingress_provider == 'aws')
+
+- name: Take their IAM roles from the services
+  slipway.platform.eks_pod_identity_association:
+    cluster: "{{ eks_name }}"
+    associations: []
+    state: absent
+    purge: true
+    purge_only: &marks "{{ slipway.pod_roles.marks }}"
+    tags: *marks
+    only_own: true
+  when: not __teardown.takes_cluster
+  vars: {__slipway_deletes: true}
 
 - name: Remove the secrets
   ansible.builtin.include_role:
@@ -176,7 +196,7 @@
     name: slipway.platform.eks
   vars:
     eks_state: absent
-    eks_environment: "{{ aws_cluster_environment | default(slipway_environment) }}"
+    eks_environment: "{{ slipway.cluster_environment }}"
     eks_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
     eks_keep_data: "{{ not __teardown_purge }}"
   when: __teardown.takes_cluster

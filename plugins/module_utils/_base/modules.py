@@ -18,11 +18,15 @@ class Modules:
 
     execute: Callable[[str, dict[str, Any]], Mapping[str, Any]] | None = None
 
-    def run(self, name: str, **options: Any) -> Mapping[str, Any]:
+    def run(self, name: str, /, **options: Any) -> Mapping[str, Any]:
         """Run a module that writes. Options that are None are left out."""
+        fence.RUN.check(writes=True)
+        return self.read(name, **options)
+
+    def read(self, name: str, /, **options: Any) -> Mapping[str, Any]:
+        """Run a module that only reads."""
         if self.execute is None:
             raise Missing(f"{name} can only run within a playbook")
-        fence.RUN.check(writes=True)
         result = self.execute(name, {key: value for key, value in options.items() if value is not None})
         if result.get("failed"):
             raise CommandFailed(f"{name}: {result.get('msg') or 'it failed without a message'}")

@@ -1,5 +1,9 @@
 ---
 eks_state: present
+eks_cluster: slipway
+eks_vpc: {}
+eks_tag_nodes: false
+eks_pod_roles: {}
 eks_version: "1.35"
 eks_cidr: 10.20.0.0/16
 eks_service_cidr: 172.20.0.0/16

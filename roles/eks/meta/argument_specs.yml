@@ -15,7 +15,8 @@ argument_specs:
       - >-
         Returns C(eks_result) with C(provider), C(name), C(arn), C(kubeconfig), C(endpoint), C(zones), C(zones_on_demand) (those in which Auto Mode starts
         nodes), C(kubernetes_version), C(support) (the end of that version's standard support), C(network_policy) (C(unknown), since only C(verify.yml) tries
-        them), C(storage_class), C(shared_storage_class) (empty without O(eks_shared_storage)), C(vpc) (C(id) and C(cidr)), C(subnets) (C(public) and
+        them), C(storage_class), C(shared_storage_class) (empty without O(eks_shared_storage)), C(vpc) (C(id), C(cidr) and C(further_cidrs)),
+        C(subnets) (C(public) and
         C(private) have IDs by zone; C(isolated) has C(ids) and C(cidrs) for each set), C(security_group), C(node_role), C(dns) (resolver addresses that
         belong to no pod), C(user_tags) (whether EKS's controllers may set your own tags) and C(certificates) (those that C(certificates.yml) checks).
     author: Slipway maintainers
@@ -43,6 +44,49 @@ argument_specs:
         type: str
         choices: [present, absent]
         default: present
+      eks_cluster:
+        description: >-
+          With V(existing), the role only reads the cluster O(eks_name), writes its kubeconfig and assigns
+          O(eks_pod_roles). It needs O(eks_vpc), and an identity that administers the cluster.
+        type: str
+        choices: [slipway, existing]
+        default: slipway
+        version_added: 0.1.0
+      eks_vpc:
+        description: An existing network, which the role checks but never changes. If empty, it creates one.
+        type: dict
+        default: {}
+        version_added: 0.1.0
+        options:
+          id:
+            description: Id of the VPC.
+            type: str
+          private_subnets:
+            description: Ids of the subnets for nodes, one in each zone of O(eks_zones).
+            type: list
+            elements: str
+          public_subnets:
+            description: Ids of the subnets for a load balancer that faces the internet, one in each of these zones.
+            type: list
+            elements: str
+          database_subnets:
+            description: Ids of the subnets for RDS, in at least two zones. Defaults to the private ones.
+            type: list
+            elements: str
+      eks_tag_nodes:
+        description:
+          - Whether new volumes and the nodes of Auto Mode get O(eks_tags).
+          - The cluster then has a NodePool of its own. If you change this later, EKS replaces all nodes at once.
+        type: bool
+        default: false
+        version_added: 0.1.0
+      eks_pod_roles:
+        description: >-
+          IAM roles for the pods of C(namespace), in C(associations) as M(slipway.platform.eks_pod_identity_association)
+          takes them. They get C(tags). Other associations of the namespace that have the tags C(marks) are removed.
+        type: dict
+        default: {}
+        version_added: 0.1.0
       eks_version:
         description: Kubernetes version. The role upgrades by one minor version at a time, and never downgrades.
         type: str

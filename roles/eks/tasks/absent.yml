@@ -1,4 +1,10 @@
 ---
+- name: Check that the cluster is Slipway's own
+  ansible.builtin.assert:
+    that: eks_cluster == 'slipway'
+    fail_msg: "eks_cluster is existing, so the role never removes the cluster: leave out eks_state"
+    quiet: true
+
 - name: Remove the node groups
   slipway.platform.eks_nodegroup:
     cluster: "{{ eks_name }}"
@@ -38,6 +44,11 @@
     only_own: true
   vars: {__slipway_deletes: true}
 
+- name: Remove the security groups from the existing network
+  ansible.builtin.include_tasks: existing_network.yml
+  when: eks_vpc | length > 0
+  vars: {__slipway_deletes: true}
+
 # AWS deletes the network interfaces of load balancers some minutes after the load balancers.
 - name: Remove the network
   slipway.platform.vpc:
@@ -48,6 +59,7 @@
   until: __eks_vpc is not failed or __eks_vpc.holders is not defined
   retries: 20
   delay: 15
+  when: eks_vpc | length == 0
   vars: {__slipway_deletes: true}
 
 - name: Remove the IAM roles

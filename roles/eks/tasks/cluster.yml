@@ -12,7 +12,7 @@
     endpoint: "{{ __eks_endpoint }}"
     logs: "{{ eks_logs }}"
     kms_key: "{{ (__eks_kms['keys'].values() | first).arn }}"
-    auto_mode: "{{ __eks_auto_mode[eks_nodes] }}"
+    auto_mode: "{{ __eks_auto_mode['own_pool' if __eks_has_own_pool else eks_nodes] }}"
     default_addons: "{{ eks_nodes == 'managed' }}"
     zonal_shift: "{{ eks_zonal_shift }}"
     deletion_protection: "{{ eks_deletion_protection }}"

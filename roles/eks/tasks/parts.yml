@@ -11,6 +11,10 @@
   when: eks_nodes == 'managed'
   register: __eks_groups
 
+- name: Ensure the pool of nodes with tags
+  ansible.builtin.include_tasks: pool.yml
+  when: __eks_has_own_pool
+
 - name: Ensure the add-ons
   slipway.platform.eks_addon:
     cluster: "{{ eks_name }}"

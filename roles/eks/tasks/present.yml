@@ -1,23 +1,17 @@
 ---
-- name: Read the caller's AWS identity
-  slipway.platform.aws_account_info:
-  register: __eks_caller
+- name: Ensure the cluster, or read the existing one
+  ansible.builtin.include_tasks: "{{ eks_cluster }}.yml"
 
-- name: Check the settings before creating anything
-  ansible.builtin.include_tasks: refuse.yml
-  when: eks_kubeconfig is not exists
-
-- name: Ensure the network, roles, keys and logs
-  ansible.builtin.include_tasks: base.yml
-
-- name: Ensure the control plane and its kubeconfig
-  ansible.builtin.include_tasks: cluster.yml
-
-- name: Ensure access to the cluster
-  ansible.builtin.include_tasks: access.yml
-
-- name: Ensure nodes, add-ons and storage
-  ansible.builtin.include_tasks: parts.yml
+- name: Assign their IAM roles to the services
+  slipway.platform.eks_pod_identity_association:
+    cluster: "{{ eks_name }}"
+    associations: "{{ eks_pod_roles.associations }}"
+    purge: true
+    purge_namespace: "{{ eks_pod_roles.namespace }}"
+    purge_only: "{{ eks_pod_roles.marks }}"
+    tags: "{{ eks_pod_roles.tags }}"
+    only_own: true
+  when: eks_pod_roles | length > 0
 
 - name: Return the role's result
   ansible.builtin.set_fact:
@@ -31,18 +25,21 @@
       kubernetes_version: "v{{ __eks_cluster.version }}"
       # The role turns policies on, but only verify.yml tries them.
       network_policy: unknown
-      storage_class: gp3
-      shared_storage_class: "{{ 'efs' if eks_shared_storage else '' }}"
-      vpc: {id: "{{ __eks_vpc.vpc_id }}", cidr: "{{ eks_cidr }}"}
+      storage_class: "{{ __eks_parts.storage_class }}"
+      shared_storage_class: "{{ __eks_parts.shared_storage_class }}"
+      vpc:
+        id: "{{ __eks_vpc.vpc_id }}"
+        cidr: "{{ __eks_vpc.cidr }}"
+        further_cidrs: "{{ __eks_vpc.further_cidrs | default([]) }}"
       subnets:
         public: "{{ __eks_vpc.public_subnets }}"
         private: "{{ __eks_vpc.private_subnets }}"
         isolated: "{{ __eks_vpc.isolated_subnets }}"
       security_group: "{{ __eks_cluster.security_group }}"
-      node_role: "{{ __eks_iam.roles[eks_name ~ '-nodes'].arn }}"
+      node_role: "{{ __eks_parts.node_role }}"
       # Auto Mode resolves names on the nodes, outside any pod; with node groups, DNS runs in labelled pods.
       dns: "{{ [__eks_cluster.dns_address] if eks_nodes == 'auto' else [] }}"
-      user_tags: "{{ eks_nodes == 'auto' }}"
+      user_tags: "{{ __eks_parts.user_tags }}"
       zones_on_demand: "{{ eks_zones if eks_nodes == 'auto' else [] }}"
       # Without the remaining days: they differ every day, though nothing changed.
       support: "{{ __eks_cluster.support | dict2items | rejectattr('key', 'equalto', 'standard_days_left') | items2dict }}"

@@ -3,7 +3,7 @@
 - name: Compare the quotas of the account with the needs of the cluster
   slipway.platform.aws_quota_info:
     cluster: "{{ eks_name }}"
-    elastic_ips: "{{ eks_zones | length if eks_nat == 'one_per_zone' else 1 }}"
+    elastic_ips: "{{ 0 if eks_vpc else eks_zones | length if eks_nat == 'one_per_zone' else 1 }}"
     auto_mode_vcpus: "{{ eks_auto_mode_vcpus if eks_nodes == 'auto' else 0 }}"
     nodegroups: "{{ eks_nodegroups if eks_nodes == 'managed' else [] }}"
   register: __eks_quotas

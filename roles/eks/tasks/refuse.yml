@@ -17,7 +17,9 @@
 
 - name: Check that this machine will reach the API of a new cluster
   ansible.builtin.assert:
-    that: __eks_checked.status != 'absent' or eks_endpoint_public_cidrs | length > 0 or eks_api_reachable
+    that: >-
+      __eks_checked.status != 'absent' or eks_endpoint_public_cidrs | length > 0 or eks_api_reachable
+      or (eks_vpc | length > 0 and eks_endpoint_private_cidrs | length > 0)
     fail_msg: >-
       eks_endpoint_public_cidrs is empty, so nothing outside the new VPC would reach the cluster's API, and this run would stop after it created the cluster.
       Write the public address of this machine, such as [203.0.113.7/32]. You can remove it when the VPC is connected to your network.
@@ -49,7 +51,7 @@
   slipway.platform.eks_addon:
     cluster: "{{ eks_name }}"
     cluster_version: "{{ eks_version }}"
-    addons: "{{ __eks_addons_without_roles }}"
+    addons: "{{ __eks_addon_parts.addons }}"
     upgrades: "{{ eks_addon_upgrades }}"
     tags: *tags
     only_own: true

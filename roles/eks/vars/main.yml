@@ -28,12 +28,28 @@ __eks_isolated: >-
   {%- endfor -%}
   {{ items }}
 
+__eks_node_role: "{{ __eks_iam.roles[eks_name ~ '-nodes'].arn }}"
+__eks_has_own_pool: "{{ eks_tag_nodes and eks_nodes == 'auto' }}"
+__eks_parts: "{{ __eks_parts_of[eks_cluster] }}"
+__eks_parts_of:
+  slipway:
+    storage_class: gp3
+    shared_storage_class: "{{ 'efs' if eks_shared_storage else '' }}"
+    node_role: "{{ __eks_node_role }}"
+    user_tags: "{{ eks_nodes == 'auto' }}"
+  # Its default StorageClass applies, and its IAM role may not permit tags on load balancers.
+  existing: {storage_class: "", shared_storage_class: "", node_role: "", user_tags: false}
+
 __eks_auto_mode:
   auto:
     enabled: true
     # The pool system would start further nodes for add-ons, which no service can use.
     node_pools: [general-purpose]
-    node_role_arn: "{{ __eks_iam.roles[eks_name ~ '-nodes'].arn }}"
+    node_role_arn: "{{ __eks_node_role }}"
+    gateway_api: true
+  own_pool:
+    enabled: true
+    node_pools: []
     gateway_api: true
   managed:
     enabled: false
@@ -127,17 +143,7 @@ __eks_own_roles:
     description: Nodes of {{ eks_name }}
     trust: "{{ __eks_trust.nodes }}"
     managed_policies: "{{ __eks_policies[eks_nodes].nodes }}"
-__eks_addon_roles: >-
-  {%- set items = [] -%}
-  {%- for addon in __eks_all_addons if addon.policies is defined -%}
-  {%-   set _ = items.append({
-          'name': eks_name ~ '-' ~ addon.name,
-          'description': 'Add-on ' ~ addon.name ~ ' of ' ~ eks_name,
-          'trust': __eks_trust.pods,
-          'managed_policies': addon.policies,
-        }) -%}
-  {%- endfor -%}
-  {{ items }}
+__eks_addon_roles: "{{ __eks_addon_parts.roles | map('combine', {'trust': __eks_trust.pods}) }}"
 
 # Auto Mode includes these add-ons.
 __eks_needed_addons:
@@ -160,40 +166,15 @@ __eks_all_addons: >-
      + ([__eks_shared_addon] if eks_shared_storage else [])
      + ([] if __eks_snapshot_addon.name in eks_addons | map(attribute='name') else [__eks_snapshot_addon])
      + eks_addons }}
-__eks_addons_without_roles: >-
-  {%- set items = [] -%}
-  {%- for addon in __eks_all_addons -%}
-  {%-   set own = addon | dict2items | rejectattr('key', 'in', ['policies', 'service_account', 'pod_identity']) | items2dict -%}
-  {%-   set _ = items.append({'version': 'default'} | combine(own)) -%}
-  {%- endfor -%}
-  {{ items }}
-__eks_addons: >-
-  {%- set items = [] -%}
-  {%- for addon in __eks_all_addons -%}
-  {%-   set own = addon | dict2items | rejectattr('key', 'in', ['policies', 'service_account']) | items2dict -%}
-  {%-   set role = [{'service_account': addon.service_account, 'role_arn': __eks_iam.roles[eks_name ~ '-' ~ addon.name].arn}]
-          if addon.policies is defined else [] -%}
-  {%-   set _ = items.append({'version': 'default', 'conflicts': 'overwrite', 'pod_identity': role} | combine(own)) -%}
-  {%- endfor -%}
-  {{ items }}
+__eks_addon_parts: "{{ __eks_all_addons | slipway.platform.addon_parts(eks_name) }}"
+__eks_addons: "{{ (__eks_all_addons | slipway.platform.addon_parts(eks_name, __eks_iam.roles)).addons }}"
 
-__eks_nodegroups: >-
-  {%- set items = [] -%}
-  {%- for group in eks_nodegroups -%}
-  {%-   set _ = items.append({
-          'role_arn': __eks_iam.roles[eks_name ~ '-nodes'].arn,
-          'subnets': __eks_vpc.private_subnets.values() | list,
-        } | combine(group)) -%}
-  {%- endfor -%}
-  {{ items }}
+__eks_nodegroup_defaults: {role_arn: "{{ __eks_node_role }}", subnets: "{{ __eks_vpc.private_subnets.values() | list }}"}
+__eks_nodegroups: "{{ [__eks_nodegroup_defaults] | product(eks_nodegroups) | map('list') | map('combine') | list }}"
 # Node groups to upgrade: their version differs from the cluster's, and the inventory sets none for them.
+__eks_behind: "{{ __eks_groups.nodegroups | default([]) | rejectattr('version', 'equalto', eks_version | string) | map(attribute='name') }}"
 __eks_late_nodegroups: >-
-  {%- set late = __eks_groups.nodegroups | default([]) | rejectattr('version', 'equalto', eks_version | string) | map(attribute='name') | list -%}
-  {%- set items = [] -%}
-  {%- for group in __eks_nodegroups if group.name in late and 'version' not in group -%}
-  {%-   set _ = items.append(group | combine({'version': 'cluster'})) -%}
-  {%- endfor -%}
-  {{ items }}
+  {{ __eks_nodegroups | selectattr('name', 'in', __eks_behind) | rejectattr('version', 'defined') | map('combine', {'version': 'cluster'}) }}
 
 __eks_names_of_nodegroups: "{{ eks_nodegroups | map('dict2items') | map('selectattr', 'key', 'equalto', 'name') | map('items2dict') | list }}"
 

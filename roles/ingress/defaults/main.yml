@@ -26,9 +26,11 @@ ingress_login: {}
 ingress_otlp_url: ""
 ingress_trace_ratio: 1
 ingress_issuer: local_ca
+ingress_certificate_files: {}
 ingress_acme: {}
 ingress_aws: {}
 ingress_cidrs: []
+ingress_subnets: []
 ingress_tags: {}
 ingress_tags_allowed: false
 ingress_certificate_days: 90

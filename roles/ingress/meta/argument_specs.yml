@@ -121,8 +121,10 @@ argument_specs:
         options:
           provider:
             type: str
-            choices: [slipway, external-dns]
-            description: With V(slipway), the default, only the load balancer on AWS gets records.
+            choices: [slipway, external-dns, manual]
+            description: >-
+              With V(slipway), the default, only the load balancer on AWS gets records. With V(manual), the run prints
+              the records, and you create them.
           zone:
             type: str
             description: DNS zone that contains the host names. Required, except for V(aws), where O(ingress_aws) names the zone.
@@ -261,9 +263,24 @@ argument_specs:
         type: str
         description: >-
           Issuer of the certificate. V(local_ca) uses the CA in O(ingress_tls_dir), V(acme) an ACME CA such as Let's Encrypt, configured in
-          O(ingress_acme).
-        choices: [local_ca, acme]
+          O(ingress_acme). With V(files), you renew the certificate in O(ingress_certificate_files) yourself.
+        choices: [local_ca, acme, files]
         default: local_ca
+      ingress_certificate_files:
+        type: dict
+        description: Your own certificate, for O(ingress_issuer=files). Each run of the role installs what the files contain.
+        default: {}
+        version_added: 0.1.0
+        options:
+          certificate_file:
+            type: path
+            description: The certificate and then its chain, in PEM. It must be valid for all host names.
+          key_file:
+            type: path
+            description: Its key, in PEM and without a password. Only you may be able to read it.
+          ca_file:
+            type: path
+            description: The CA that checks from this machine trust. Defaults to the public ones.
       ingress_acme:
         type: dict
         description: >-
@@ -321,7 +338,12 @@ argument_specs:
         options:
           zone:
             type: str
-            description: Public Route 53 zone of the host names. Required unless O(ingress_aws.zone_id) is set.
+            description: Public Route 53 zone of the host names. Required unless O(ingress_aws.zone_id) is set, or DNS is V(manual).
+          certificates:
+            type: list
+            elements: str
+            description: ARNs of your own certificates in ACM, the default one first. If omitted, ACM issues one.
+            version_added: 0.1.0
           zone_id:
             type: str
             description: Id of the zone, if several have its name. Hosts are then checked only once the cluster exists.
@@ -395,6 +417,12 @@ argument_specs:
         elements: str
         description: Networks of the load balancer, such as that of the VPC. Required for V(aws). Pods with a route accept traffic from them.
         default: []
+      ingress_subnets:
+        type: list
+        elements: str
+        description: Ids of the subnets of the load balancer. If empty, its controller finds them by their tags.
+        default: []
+        version_added: 0.1.0
       ingress_tags:
         type: dict
         description: Tags of the certificate and, with O(ingress_aws.tag_balancer), of the load balancer, for V(aws).

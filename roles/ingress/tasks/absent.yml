@@ -24,7 +24,7 @@
         targets: "{{ (__ingress_there.addresses | default([])) + ingress_balancers }}"
     keep: [record elsewhere]
     only_own: true
-  when: ingress_provider == 'aws'
+  when: ingress_provider == 'aws' and __ingress_has_zone
   vars: {__slipway_deletes: true}
 
 - name: Remove the gateway and its load balancer
@@ -47,5 +47,5 @@
   until: __ingress_acm is not failed or __ingress_acm.in_use_by is not defined
   retries: 40
   delay: 15
-  when: ingress_provider == 'aws' and ingress_hostnames | length > 0
+  when: ingress_provider == 'aws' and __ingress_has_zone and ingress_hostnames | length > 0
   vars: {__slipway_deletes: true}

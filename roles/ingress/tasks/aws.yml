@@ -11,6 +11,7 @@
 - name: Ensure the ACM certificate
   slipway.platform.acm_certificate:
     hostnames: "{{ __ingress_hostnames }}"
+    existing: "{{ __ingress_aws.certificates }}"
     superseded_kept: 3
     zone: "{{ ingress_aws.zone | default('') }}"
     zone_id: "{{ ingress_aws.zone_id | default('') }}"

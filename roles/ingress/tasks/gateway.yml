@@ -12,8 +12,8 @@
   vars:
     __ingress_secret_files: "{{ __ingress_tls_secret + (__ingress_pull_secret if __ingress_pull_secret[0].path else []) }}"
     __ingress_tls_secret:
-      - {name: gateway-tls, type: kubernetes.io/tls, key: tls.crt, path: "{{ __ingress_pair }}.crt"}
-      - {name: gateway-tls, type: kubernetes.io/tls, key: tls.key, path: "{{ __ingress_pair }}.key"}
+      - {name: gateway-tls, type: kubernetes.io/tls, key: tls.crt, path: "{{ __ingress_files.certificate_file }}"}
+      - {name: gateway-tls, type: kubernetes.io/tls, key: tls.key, path: "{{ __ingress_files.key_file }}"}
     # Empty if the nodes pull with their own permissions.
     __ingress_pull_secret:
       - name: registry-pull

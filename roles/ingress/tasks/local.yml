@@ -14,6 +14,7 @@
     permitted: "{{ __ingress_hostnames if ingress_issuer == 'local_ca' else [] }}"
     renew: "{{ ingress_certificate_renew }}"
   register: __ingress_local
+  when: ingress_issuer != 'files'
 
 # Check mode downloads nothing, so there may be no program for the image yet.
 - name: Build the gateway image

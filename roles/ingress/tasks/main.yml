@@ -16,12 +16,14 @@
     __ingress_steps:
       - refuse.yml: "{{ __ingress_mistakes | length > 0 }}"
       - definitions.yml: "{{ __ingress_lacks_definitions }}"
+      - files.yml: "{{ __ingress_has_files }}"
       # OpenShift's router is part of the cluster, and a team's own gateway is never removed.
       - "{{ [ingress_provider ~ '.yml'] if ingress_state == 'present' and ingress_provider != 'openshift' else [] }}"
       - absent.yml: "{{ ingress_state != 'present' and ingress_provider != 'existing' }}"
       - acme.yml: "{{ __ingress_runs and ingress_issuer == 'acme' }}"
       - dns/main.yml: "{{ ingress_state == 'present' and (ingress_provider == 'aws' or __ingress_dns_on or __ingress_dns_earlier | length > 0) }}"
       - dns/absent.yml: "{{ ingress_state != 'present' and (__ingress_dns_on or __ingress_dns_earlier | length > 0) }}"
+      - dns/manual.yml: "{{ ingress_state == 'present' and __ingress_dns_manual }}"
       - login.yml: "{{ ingress_state == 'present' and ingress_login | length > 0 }}"
 
 - name: Return the role's result

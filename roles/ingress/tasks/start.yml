@@ -9,4 +9,5 @@
     __ingress_steps:
       - refuse.yml: "{{ __ingress_mistakes | length > 0 }}"
       - definitions.yml: "{{ __ingress_lacks_definitions }}"
+      - files.yml: "{{ __ingress_has_files }}"
       - local.yml

@@ -2,6 +2,7 @@
 __ingress_waits: true
 __ingress_lacks_definitions: "{{ __ingress_runs and ingress_gateway_api and __ingress_crd_dir is not directory }}"
 __ingress_runs: "{{ ingress_provider == 'local' and ingress_state == 'present' }}"
+__ingress_has_files: "{{ __ingress_runs and ingress_issuer == 'files' }}"
 __ingress_mistakes: "{{ __ingress_checks | rejectattr('that') }}"
 __ingress_checks:
   - that: "{{ not __ingress_runs or (ingress_tls_dir | length > 0 and ['host', 'auth_file', 'pull_secret_file'] is subset(ingress_registry | list)) }}"
@@ -55,13 +56,16 @@ __ingress_dynamic: "{{ lookup('slipway.platform.template', 'dynamic.yml.j2') | f
 __ingress_objects: "{{ lookup('slipway.platform.template', 'objects.yml.j2') | from_yaml_all | select | list }}"
 __ingress_access_objects: "{{ lookup('slipway.platform.template', 'access.yml.j2') | from_yaml_all | select | list }}"
 
-# Both modules store their certificates in the same files and return the same keys.
-__ingress_tls: "{{ __ingress_local if ingress_issuer == 'local_ca' else __ingress_acme }}"
+# The modules of all issuers return the same keys. Those of local_ca and acme store their certificates in the same files.
+__ingress_tls: "{{ __ingress_local if ingress_issuer == 'local_ca' else __ingress_acme if ingress_issuer == 'acme' else __ingress_given }}"
+__ingress_files: "{{ ingress_certificate_files if __ingress_has_files else __ingress_stored_files }}"
+__ingress_stored_files: {certificate_file: "{{ __ingress_pair }}.crt", key_file: "{{ __ingress_pair }}.key"}
 __ingress_local_name: "{{ 'gateway' if ingress_issuer == 'local_ca' else 'gateway-placeholder' }}"
 __ingress_placeholder_host: "gateway.{{ ingress_namespace }}.svc"
 __ingress_pair: "{{ ingress_tls_dir }}/{{ 'gateway' if (ingress_tls_dir ~ '/gateway.crt') is file else __ingress_local_name }}"
 # CA certificates for clients. For a public CA, those that this machine trusts.
-__ingress_ca_file: "{{ __ingress_local.ca_file if ingress_issuer == 'local_ca' else ingress_acme.ca_file | default('/etc/ssl/certs/ca-certificates.crt') }}"
+__ingress_ca_file: "{{ __ingress_local.ca_file if ingress_issuer == 'local_ca' else __ingress_named_ca or '/etc/ssl/certs/ca-certificates.crt' }}"
+__ingress_named_ca: "{{ (ingress_acme if ingress_issuer == 'acme' else __ingress_files).ca_file | default('') }}"
 
 # Whether the gateway answers the CA's challenges.
 __ingress_challenge: "{{ ingress_acme.challenge | default({}) }}"
@@ -168,6 +172,7 @@ __ingress_addresses: "{{ lookup('slipway.platform.template', 'addresses.yml.j2')
 # -- DNS
 
 __ingress_dns_on: "{{ ingress_dns.provider | default('') == 'external-dns' }}"
+__ingress_dns_manual: "{{ ingress_dns.provider | default('') == 'manual' }}"
 __ingress_dns_defaults: {environment: "{{ ingress_namespace }}", domain: "", cluster: "", namespace: charts, search: true, earlier: {}}
 __ingress_dns_context: "{{ __ingress_dns_defaults | combine(ingress_dns_context) }}"
 __ingress_dns_earlier: "{{ ingress_dns_context.earlier | default({}) }}"
@@ -213,6 +218,7 @@ __ingress_dns_facts:
 __ingress_aws: "{{ __ingress_aws_defaults | combine(ingress_aws) }}"
 __ingress_aws_defaults:
   controller: "{{ __ingress_aws_controller }}"
+  certificates: []
   class_name: ""
   scheme: internet-facing
   ip_address_type: ipv4
@@ -233,23 +239,6 @@ __ingress_aws_tags: "{{ ingress_tags | combine({'slipway:name': 'gateway'}) }}"
 # AWS needs minutes to create a load balancer.
 __ingress_aws_timeout: "{{ [ingress_timeout, 600] | max }}"
 
-# An ALB has a single idle timeout for connections of clients and to services.
-__ingress_aws_attributes: >-
-  {{ [{'key': 'idle_timeout.timeout_seconds', 'value': ([ingress_idle_timeout, ingress_backend_timeout] | max) | string},
-      {'key': 'routing.http.drop_invalid_header_fields.enabled', 'value': 'true'},
-      {'key': 'deletion_protection.enabled', 'value': 'true' if __ingress_aws.deletion_protection else 'false'},
-      {'key': 'access_logs.s3.enabled', 'value': 'true' if __ingress_aws.access_logs else 'false'}]
-     + ([{'key': 'access_logs.s3.bucket', 'value': __ingress_aws.access_logs.bucket},
-         {'key': 'access_logs.s3.prefix', 'value': __ingress_aws.access_logs.prefix | default('')}] if __ingress_aws.access_logs else []) }}
-# EKS Auto Mode does not set listener attributes.
-__ingress_aws_listener_attributes: >-
-  {{ [] if __ingress_aws_is_auto else
-     [{'key': 'routing.http.response.server.enabled', 'value': 'false'},
-      {'key': 'routing.http.response.x_content_type_options.header_value', 'value': 'nosniff'},
-      {'key': 'routing.http.response.x_frame_options.header_value', 'value': 'SAMEORIGIN'}]
-     + ([{'key': 'routing.http.response.strict_transport_security.header_value', 'value': 'max-age=' ~ ingress_hsts_seconds}]
-        if ingress_hsts_seconds else []) }}
-
 __ingress_aws_class_objects:
   - apiVersion: gateway.networking.k8s.io/v1
     kind: GatewayClass
@@ -258,9 +247,10 @@ __ingress_aws_class_objects:
 __ingress_aws_objects: "{{ lookup('slipway.platform.template', 'aws.yml.j2') | from_yaml_all | select | list }}"
 __ingress_aws_records: "{{ lookup('slipway.platform.template', 'records.yml.j2') | from_yaml }}"
 
+__ingress_has_zone: "{{ (ingress_aws.zone | default('') ~ ingress_aws.zone_id | default('')) | length > 0 }}"
 __ingress_aws_checks:
   - name: zone
-    that: "{{ (ingress_aws.zone | default('') ~ ingress_aws.zone_id | default('')) | length > 0 }}"
+    that: "{{ __ingress_has_zone or __ingress_dns_manual }}"
     otherwise: "ingress_aws.zone: name the public zone of Route 53 that contains the host names, such as example.com"
   - name: host names
     that: "{{ __ingress_hostnames | length > 0 }}"

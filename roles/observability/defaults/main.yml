@@ -28,6 +28,7 @@ observability_logs_gib: 5
 observability_logs_retention: 7d
 observability_spans_per_second: 1000
 observability_image_generation: "1"
+observability_addon: slipway
 observability_addon_upgrades: true
 observability_timeout: 300
 

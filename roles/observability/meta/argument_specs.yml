@@ -181,6 +181,14 @@ argument_specs:
         description: Change this value to rebuild the images from the latest Debian packages.
         type: str
         default: "1"
+      observability_addon:
+        description: >-
+          With V(existing), the cluster has CloudWatch's add-on already, with OTel Container Insights. The role then
+          leaves it, its IAM role and its log groups alone.
+        type: str
+        choices: [slipway, existing]
+        default: slipway
+        version_added: 0.1.0
       observability_addon_upgrades:
         description: On EKS, install each new version of the CloudWatch add-on. With V(false), a compatible one stays.
         type: bool

@@ -25,6 +25,8 @@ postgres_timeout: 180
 postgres_version: "17"
 postgres_upgrades: minor
 postgres_upgrade_timeout: 3600
+postgres_readers: []
+postgres_clients: []
 postgres_admin_extensions: [vector]
 postgres_backups: {}
 postgres_backup_hours: 2

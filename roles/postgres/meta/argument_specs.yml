@@ -180,6 +180,31 @@ argument_specs:
         description: Time limit for copying and comparing the data in an upgrade, in seconds, for V(local).
         type: int
         default: 3600
+      postgres_readers:
+        description: Logins that may only read a database. One that you remove is locked out.
+        type: list
+        elements: dict
+        default: []
+        version_added: 0.1.0
+        options:
+          name:
+            description: Name of the reader. Its login is C(<name>_reader), and its secret in the store C(<name>.reader).
+            type: str
+            required: true
+          service:
+            description: Service whose database it may read.
+            type: str
+            required: true
+          resource:
+            description: Name of the database in C(score.yaml), if the service has several.
+            type: str
+            default: ""
+      postgres_clients:
+        description: Security groups, prefix lists and networks that may connect to RDS, besides the nodes.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.1.0
       postgres_admin_extensions:
         description: Extensions that services may ask for although only an administrator can create them. Trusted ones, such as V(pg_trgm), need no entry.
         type: list

@@ -37,6 +37,7 @@
     store_namespace: "{{ postgres_store_namespace }}"
     # In check mode the old server answers, which does not know the extensions of the new one.
     databases: "{{ postgres_databases | map('combine', {'extensions': []} if ansible_check_mode and __postgres_version.upgrade_from else {}) }}"
+    readers: "{{ postgres_readers }}"
     admin_extensions: "{{ postgres_admin_extensions }}"
     host: "{{ __postgres_host }}"
     port: "{{ __postgres_port }}"

@@ -51,6 +51,7 @@
     administrator: "{{ __postgres_administrator }}"
     store_namespace: "{{ postgres_store_namespace }}"
     databases: "{{ postgres_databases }}"
+    readers: "{{ postgres_readers }}"
     admin_extensions: "{{ postgres_admin_extensions }}"
     host: "{{ __postgres_instance.endpoint }}"
     port: "{{ __postgres_port }}"

@@ -18,6 +18,8 @@ release_rollout_by: ""
 release_author: ""
 release_scrape_namespaces: [observability]
 release_mesh: {}
+release_patches: []
+release_aws_region: ""
 release_dns: []
 release_zones: []
 release_shared_storage_class: ""

@@ -122,6 +122,17 @@ argument_specs:
         type: dict
         default: {}
         version_added: 0.1.0
+      release_patches:
+        description: The option C(patches) of M(slipway.platform.score_render).
+        type: list
+        elements: dict
+        default: []
+        version_added: 0.1.0
+      release_aws_region:
+        description: Region for services with an IAM role.
+        type: str
+        default: ""
+        version_added: 0.1.0
       release_dns:
         description: Addresses of DNS servers that do not run as pods, such as those on nodes of EKS Auto Mode. Services may reach port 53 at these addresses.
         type: list

@@ -18,6 +18,7 @@
     gateway: "{{ release_gateway | default(omit, true) }}"
     telemetry: "{{ release_telemetry | default(omit, true) }}"
     mesh: "{{ release_mesh | default(omit, true) }}"
+    patches: "{{ release_patches }}"
     settings: "{{ __release_settings | combine(release_settings) }}"
   register: __release_rendered
   when: release_definitions | length == 0

@@ -5,6 +5,7 @@ __release_settings:
   domain: "{{ release_domain }}"
   quota: "{{ release_quota }}"
   log_storage: "{{ release_log_storage }}"
+  aws_region: "{{ release_aws_region }}"
   dns: "{{ release_dns }}"
   scrape_namespaces: "{{ release_scrape_namespaces }}"
   # Not all of them: with a lost zone, the last pod would find no place.

@@ -67,6 +67,20 @@ argument_specs:
           existing:
             description: Whether another item creates the secret, and this one only delivers it.
             type: bool
+          source:
+            description: >-
+              With O(secrets_wanted[].existing) and V(aws), a secret of others in Secrets Manager, which is delivered
+              but never changed.
+            type: dict
+            version_added: 0.1.0
+            options:
+              secret:
+                description: Its name or ARN.
+                type: str
+                required: true
+              key:
+                description: Entry of its JSON to deliver. Defaults to the whole value.
+                type: str
           id:
             description: >-
               Items with the same id get one secret. If the store already has a secret with the name in C(deliver.secret), the item keeps that, and the run

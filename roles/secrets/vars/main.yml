@@ -54,18 +54,9 @@ __secrets_result_of:
     kept: "{{ __secrets_external.kept | default([]) + __secrets_bindings.kept }}"
     refresh_interval: "{{ secrets_refresh_interval }}"
     objects: "{{ __secrets_delivery_objects if __secrets_namespaces | length > 0 else [] }}"
-__secrets_delivered: >-
-  {%- set items = [] -%}
-  {%- for item in (__secrets_bindings if secrets_provider == 'aws' else __secrets_store).deliveries -%}
-  {%-   set _ = items.append({
-          'service': item.service,
-          'resource': item.resource,
-          'namespace': item.namespace,
-          'secret': item.secret,
-          'version': item.version,
-        }) -%}
-  {%- endfor -%}
-  {{ items }}
+__secrets_delivered: "{{ __secrets_stored.deliveries | map('dict2items') | map('selectattr', 'key', 'in', __secrets_keys) | map('items2dict') | list }}"
+__secrets_stored: "{{ __secrets_bindings if secrets_provider == 'aws' else __secrets_store }}"
+__secrets_keys: [service, resource, namespace, secret, version]
 
 # For the provider aws. In Secrets Manager, each name begins with the environment's prefix.
 __secrets_in_aws: >-
@@ -80,6 +71,7 @@ __secrets_in_aws: >-
         }) -%}
   {%- endfor -%}
   {{ items }}
+__secrets_referenced: "{{ secrets_wanted | selectattr('source', 'defined') }}"
 __secrets_names_in_aws: "{{ __secrets_in_aws | map('dict2items') | map('selectattr', 'key', 'in', ['name', 'id']) | map('items2dict') | list }}"
 # In check mode, secrets that are still to be created have no version.
 __secrets_versions: >-
@@ -89,6 +81,7 @@ __secrets_versions: >-
   {%-   set _ = items.update({name: item.version_id if item.version_id[:1] not in ['', '('] else 'known-after-apply'}) -%}
   {%- endfor -%}
   {{ items }}
+__secrets_all_versions: "{{ __secrets_versions | combine(__secrets_manager.referenced) }}"
 __secrets_operator_deliveries: >-
   {%- set items = [] -%}
   {%- for item in __secrets_own_deliveries -%}
@@ -104,7 +97,7 @@ __secrets_delivered_by_operator: >-
           'resource': item.resource | default('', true),
           'namespace': item.namespace,
           'secret': item.secret,
-          'version': __secrets_versions[item.name],
+          'version': __secrets_all_versions[item.name],
         }) -%}
   {%- endfor -%}
   {{ items }}
@@ -140,7 +133,9 @@ __secrets_roles:
           Condition: {StringEquals: {"aws:SourceAccount": "{{ __secrets_account.account_id }}"}}
     managed_policies: []
     inline_policies:
-      read: {Version: "2012-10-17", Statement: "{{ __secrets_read + (__secrets_decrypt if secrets_kms_key else []) }}"}
+      read:
+        Version: "2012-10-17"
+        Statement: "{{ __secrets_read + (__secrets_decrypt if secrets_kms_key else []) + __secrets_manager.read_referenced }}"
 __secrets_arns: "arn:{{ __secrets_account.partition }}:secretsmanager:{{ __secrets_account.region }}:{{ __secrets_account.account_id }}:secret:"
 __secrets_read:
   - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: "{{ __secrets_arns }}{{ secrets_prefix }}/*"}

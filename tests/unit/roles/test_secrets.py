@@ -24,6 +24,8 @@ INPUTS: dict[str, Any] = {
     "__secrets_account": {"account_id": "123456789012", "partition": "aws", "region": "eu-central-1"},
     "__secrets_iam": {"roles": {"slipway-prod-external-secrets": {"arn": ROLE}}},
     "__secrets_manager": {
+        "referenced": {},
+        "read_referenced": [],
         "shared": {},
         "secrets": [
             {"name": "slipway/prod/tasks-session", "version_id": "1d0e"},
@@ -95,7 +97,7 @@ def test_the_secrets_have_the_names_that_the_local_provider_gives_them() -> None
 def test_a_new_version_is_another_specification() -> None:
     def template(version: str) -> Any:
         known = {"secrets": [{"name": f"slipway/prod/{name}", "version_id": version} for name in ("tasks-session", "signing", "kept")]}
-        return objects(__secrets_manager={**known, "shared": {}})["ExternalSecret", "tasks-session"]["spec"]
+        return objects(__secrets_manager={**known, "shared": {}, "referenced": {}})["ExternalSecret", "tasks-session"]["spec"]
 
     assert template("1d0e") != template("2f3a")
     assert template("2f3a")["target"]["template"]["metadata"]["annotations"] == {"slipway.platform/secret-version": "2f3a"}
@@ -133,5 +135,15 @@ def test_items_with_the_same_id_read_one_secret() -> None:
     asked = render("__secrets_names_in_aws", secrets_wanted=wanted)
     assert asked == [{"name": f"slipway/prod/{name}-key", "id": "slipway/prod/signing"} for name in ("shop", "stock")]
     answer = {"secrets": [{"name": "slipway/prod/shop-key", "version_id": "1"}], "shared": {"slipway/prod/stock-key": "slipway/prod/shop-key"}}
-    made = objects(secrets_wanted=wanted, __secrets_manager=answer)
+    made = objects(secrets_wanted=wanted, __secrets_manager={**answer, "referenced": {}})
     assert made["ExternalSecret", "stock-key"]["spec"]["dataFrom"] == [{"extract": {"key": "slipway/prod/shop-key"}}]
+
+
+def test_a_secret_of_others_is_delivered_and_never_created() -> None:
+    delivery = {"service": "shop", "resource": "pay", "namespace": "hello", "secret": "shop-pay"}
+    wanted = [{"name": "shop-pay", "existing": True, "source": {"secret": "pay/keys", "key": "no"}, "deliver": delivery}]
+    answer = {"secrets": [], "shared": {}, "referenced": {"shop-pay": "7"}}
+    spec = objects(secrets_wanted=wanted, __secrets_manager=answer)["ExternalSecret", "shop-pay"]["spec"]
+    assert spec["data"] == [{"secretKey": "value", "remoteRef": {"key": "pay/keys", "property": "no"}}]
+    assert spec["target"]["template"]["metadata"]["annotations"] == {"slipway.platform/secret-version": "7"}
+    assert render("__secrets_in_aws", secrets_wanted=wanted) == []

@@ -27,6 +27,8 @@ class Meant:
     account_id: str
     cluster: str = ""
     kubeconfig: Path | None = None
+    is_existing: bool = False
+    """Whether the cluster is a company's own."""
 
 
 @dataclass(frozen=True)
@@ -68,15 +70,18 @@ def _of_cluster(aws: Aws, meant: Meant) -> Iterator[str]:
     where = f"{meant.cluster} in {aws.region} of account {meant.account_id}"
     server = _server(meant.kubeconfig)
     if found is None:
-        if server:
+        if meant.is_existing:
+            yield f"eks_cluster is existing, but there is no cluster {where}: correct eks_name and aws_region"
+        elif server:
             yield (
                 f"{meant.kubeconfig} belongs to a cluster at {server}, but there is no cluster {where}: correct aws_region and eks_name, "
                 f"or remove the file if the cluster was deleted"
             )
         return
     cluster = found["cluster"]
-    if (cluster.get("tags") or {}).get(CLUSTER_TAG) != meant.cluster:
-        yield f"cluster {where} was not created by this project (it has no tag {CLUSTER_TAG}={meant.cluster}): choose another eks_name, or give it that tag"
+    if not meant.is_existing and (cluster.get("tags") or {}).get(CLUSTER_TAG) != meant.cluster:
+        cause = f"cluster {where} was not created by this project (it has no tag {CLUSTER_TAG}={meant.cluster})"
+        yield f"{cause}: choose another eks_name, or give it that tag; to use it as it is, write eks_cluster: existing"
     if server and cluster.get("endpoint") and server != cluster["endpoint"]:
         yield f"{meant.kubeconfig} belongs to a cluster at {server}, but {where} is at {cluster['endpoint']}: remove the file, the next run writes it again"
 

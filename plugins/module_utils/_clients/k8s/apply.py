@@ -233,7 +233,10 @@ def _apply_one(client: Client, item: Item, planned: Plan, request: Request) -> O
 
 def _replace_or_raise(client: Client, item: Item, request: Request, error: InvalidInput) -> Object:
     """Replace an object whose immutable field has changed, if that is allowed. Raise any other error."""
-    if _replaceable(item) and any("immutable" in c["message"] for c in error.facts.get("causes", [])):
+    causes = [cause["message"] for cause in error.facts.get("causes", [])]
+    if _replaceable(item) and any("immutable" in cause for cause in causes):
+        return _replace(client, item, request)
+    if _is_tagged_class(item) and any("forbidden" in cause or "immutable" in cause for cause in causes):
         return _replace(client, item, request)
     now, wanted = _claim_sizes(item.live or {}), _claim_sizes(item.manifest)
     if now and wanted and now != wanted:
@@ -301,6 +304,12 @@ def _with_account(item: Item) -> Item:
 def _replaceable(item: Item) -> bool:
     """Tell whether an object may be deleted to change an immutable field. The service shop-worker may have become the process worker of shop."""
     return item.live is not None and (item.key.kind == "Job" or any(map(parts.process_of, (item.live, item.manifest))))
+
+
+def _is_tagged_class(item: Item) -> bool:
+    """The parameters of a StorageClass can't change, but tags do. Its volumes outlive the class."""
+    classes = [manifest for manifest in (item.live, item.manifest) if manifest and manifest["kind"] == "StorageClass"]
+    return len(classes) == 2 and any("tagSpecification_1" in (manifest.get("parameters") or {}) for manifest in classes)
 
 
 def _failed_job(live: Object) -> bool:

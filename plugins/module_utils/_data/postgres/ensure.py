@@ -12,10 +12,12 @@ from dataclasses import dataclass, field, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import catalog as pg_catalog
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import extensions, model, plan
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import extensions, model, plan, readers
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.catalog import Catalog
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Credential, Policy, Server
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.plan import Plan
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Administrator
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store import store
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets.store.ensure import KNOWN_LATER
@@ -33,6 +35,8 @@ class Request:
     superuser: bool = True
     store: str = NAMESPACE
     extensions: Mapping[Binding, Sequence[str]] = field(default_factory=dict)
+    readers: Sequence[Mapping[str, str]] | None = None
+    """None leaves all readers as they are."""
 
 
 @dataclass(frozen=True)
@@ -62,20 +66,53 @@ def ensure(request: Request, client: Client | None, psql: Administrator | None, 
     used, warnings = shared(request.bindings, state.store, model.SECRET_TYPE)
     bindings = tuple(dict.fromkeys(used.values()))
     model.check(bindings)
-    secrets = store.plan([_wanted(binding, request.server, state) for binding in bindings], (), "", state, random)
+    reading, without_database = readers.chosen(request.readers or (), used)
+    secrets = store.plan(_all_wanted(bindings, reading, request.server, state), (), "", state, random)
     secrets = store.sparing(client, secrets) if client else secrets
     stored = {change.after.name: change.after for change in secrets.secrets if change.after}
     credentials = {binding.secret: model.credential(binding, stored[binding.secret]) for binding in bindings}
-    catalog = pg_catalog.look(psql, _passwords(bindings, credentials)) if psql else Catalog(superuser=request.superuser)
+    of_readers = {reader: stored[reader.secret].data[model.PASSWORD] for reader in reading}
+    passwords = _passwords(bindings, credentials, of_readers)
+    catalog = pg_catalog.look(psql, passwords) if psql else Catalog(superuser=request.superuser)
     steps = plan.plan(catalog, bindings, credentials, request.policy, random.bytes)
     wishes = [extensions.Wish(name, used[own], f"{own.service}.{own.resource}") for own, names in request.extensions.items() for name in names]
     steps = replace(steps, extensions=extensions.plan(extensions.look(psql, wishes, catalog.databases), wishes, request.policy.admin_extensions))
+    outdated: list[str] = []
+    if request.readers is not None:
+        logins = readers.logins(catalog, of_readers, request.policy, random.bytes)
+        listed = [item["name"] for item in request.readers]
+        leaving = readers.leaving(catalog, listed, reading)
+        steps = _with_readers(steps, logins, leaving, readers.rights(psql, catalog, reading))
+        outdated = readers.outdated(state.store, listed)
     if client and psql and not dry_run:
         store.write(client, secrets.changes)
         _forget_migrations(client, [own for own, binding in used.items() if binding.database not in catalog.databases])
         if steps.statements:
             psql(steps.script())
-    return replace(_result(used, secrets, steps, catalog, dry_run), warnings=warnings)
+        _delete_secrets(client, request.store, outdated)
+    result = _result(used, secrets, steps, catalog, dry_run)
+    actions = {**result.secrets, **dict.fromkeys(outdated, "deleted")}
+    return replace(result, secrets=actions, warnings=[*warnings, *without_database])
+
+
+def _all_wanted(
+    bindings: Sequence[Binding],
+    reading: Sequence[readers.Reader],
+    server: Server,
+    state: store.State,
+) -> list[SecretSpec]:
+    return [*(_wanted(binding, server, state) for binding in bindings), *(reader.wanted(server) for reader in reading)]
+
+
+def _delete_secrets(client: Client, namespace: str, names: Sequence[str]) -> None:
+    for name in names:
+        client.delete(SECRET, namespace, name)
+
+
+def _with_readers(steps: Plan, logins: Plan, leaving: Plan, rights: tuple[plan.Statement, ...]) -> Plan:
+    """The rights come last, because they run in their databases and cover the tables of extensions."""
+    roles, endings = (*steps.roles, *logins.roles, *leaving.roles), (*steps.rights, *leaving.rights)
+    return replace(steps, roles=roles, rights=endings, extensions=(*steps.extensions, *rights))
 
 
 def _forget_migrations(client: Client, new: Sequence[Binding]) -> None:
@@ -84,8 +121,13 @@ def _forget_migrations(client: Client, new: Sequence[Binding]) -> None:
         migrations.forget(client, namespace, {own.service for own in new if own.namespace == namespace})
 
 
-def _passwords(bindings: Sequence[Binding], credentials: Mapping[str, Credential]) -> dict[str, tuple[str, str]]:
+def _passwords(
+    bindings: Sequence[Binding],
+    credentials: Mapping[str, Credential],
+    of_readers: Mapping[readers.Reader, str],
+) -> dict[str, tuple[str, str]]:
     used = [(credentials[binding.secret], binding) for binding in bindings]
+    used += [(Credential(reader.login, password), reader.binding) for reader, password in of_readers.items()]
     return {credential.username: (credential.password, binding.database) for credential, binding in used}
 
 

@@ -66,6 +66,11 @@ def owner_of(database: str) -> str:
     return f"{database}_owner"
 
 
+def readers_of(database: str) -> str:
+    """Return the group whose members may read the database."""
+    return f"{database}_readers"
+
+
 def choose(bindings: Sequence[Mapping[str, str]], service: str, resource: str) -> Mapping[str, str]:
     """Return the one of the role's ``bindings`` that a user means. "" stands for any service or resource, as long as a single database is left."""
     found = [each for each in bindings if service in ("", each["service"]) and resource in ("", each["resource"])]

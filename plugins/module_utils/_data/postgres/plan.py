@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import scram
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.catalog import RIGHTS, Catalog, Database, Role
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Credential, Policy
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import Binding, Credential, Policy, readers_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier as name
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import literal
 
@@ -149,7 +149,7 @@ def enable(credential: Credential, salt: Salt) -> Plan:
 
 def drop(binding: Binding) -> Plan:
     """Drop a database with its roles. That fails while somebody is connected to it."""
-    roles = ", ".join(map(name, (*binding.logins, binding.owner)))
+    roles = ", ".join(map(name, (*binding.logins, binding.owner, readers_of(binding.database))))
     return Plan(
         databases=(Statement(f"DROP DATABASE IF EXISTS {name(binding.database)}", f"drop database {binding.database}"),),
         rights=(Statement(f"DROP ROLE IF EXISTS {roles}", f"drop the roles of {binding.database}"),),

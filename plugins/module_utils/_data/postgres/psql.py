@@ -25,7 +25,7 @@ _OWN_POD = "127.0.0.1"
 _WITH_PASSWORD = ("sh", "-c", 'IFS= read -r PGPASSWORD && export PGPASSWORD && exec "$@"', "psql")
 # Messages of the server (src/backend/libpq/auth.c, utils/init/miscinit.c) that mean: wrong login or password.
 _REFUSED = ("password authentication failed", "is not permitted to log in", "does not exist")
-_FULL = "too many connections for role"
+_AFTER_THE_PASSWORD = ("too many connections for role", "permission denied for database")
 
 
 class Psql(Protocol):
@@ -108,7 +108,7 @@ class InPod:
             other("SELECT 1;\n")
         except CommandFailed as error:
             said = "\n".join([error.message, *error.facts["last_lines"]])
-            if _FULL in said:  # the server checks the limit after the password
+            if any(words in said for words in _AFTER_THE_PASSWORD):
                 return True
             if any(words in said for words in _REFUSED):
                 return False

@@ -32,6 +32,7 @@ def postgres_database(params: dict[str, Any], check_mode: bool, progress: Progre
         policy=Policy(params["connection_limit"], settings, params["monitor"], tuple(params["admin_extensions"])),
         superuser=params["administrator"] is None,
         store=params["store_namespace"],
+        readers=params.get("readers"),
     )
     return ensure.ensure(request, client, psql, check_mode)
 

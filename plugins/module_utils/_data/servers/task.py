@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import migrations, patches
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CLAIM, NETWORK_POLICY
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import flatten, plain
@@ -64,6 +64,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
     versions = {instance: copy["version"] for instance, copy in zip(instances, stored.deliveries, strict=True)}
     pulling = [{"name": PULL_SECRET, "type": "kubernetes.io/dockerconfigjson", "key": ".dockerconfigjson", "path": params["pull_secret_file"]}]
     objects = [*flatten(manifests(servers, versions, used | kept)), *read_secrets(pulling if servers.pull_secret else [], servers.namespace, check_mode)]
+    objects, of_patches = patches.for_set(params.get("patches"), servers.type, objects)
     request = Request(servers.type, servers.namespace, tuple(objects), timeout=float(params["timeout"]), check=check_mode)
     request = replace(request, wait=params.get("wait", True))
     if client and servers.type == "mysql" and not check_mode:
@@ -77,7 +78,7 @@ def resource_server(params: dict[str, Any], check_mode: bool, progress: Progress
         volumes=[_volume(servers, each, instance) for each, instance in (used | kept).items() if servers.like(instance).storage],
         changed=stored.changed or applied.changed,
         diff=[stored.diff, *applied.diff],
-        warnings=[*warnings, *changes.values()],
+        warnings=[*warnings, *changes.values(), *of_patches],
     )
 
 

@@ -12,7 +12,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_file
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import removal
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches, removal
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.apply import Result, apply, apply_to_nothing
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
@@ -33,8 +33,14 @@ class KeepingResult(Result):
 def k8s_apply(params: Mapping[str, Any], check: bool, progress: Progress) -> Result:
     params = plain(dict(params), "options")
     secrets = read_secrets(params["secret_files"], params["namespace"], check)
-    request = _request(params, read_manifests(params["definitions"], params["src"]) + secrets, check)
-    if check and not Path(params["kubeconfig"]).exists():
+    manifests = read_manifests(params["definitions"], params["src"]) + secrets
+    manifests, warnings = patches.for_set(params.get("patches"), params["name"], manifests)
+    result = _apply(params, _request(params, manifests, check), progress)
+    return replace(result, warnings=[*result.warnings, *warnings])
+
+
+def _apply(params: Mapping[str, Any], request: Request, progress: Progress) -> Result:
+    if request.check and not Path(params["kubeconfig"]).exists():
         return apply_to_nothing(request)
     client = Client.open(params["kubeconfig"])
     if not params.get("keep_needed"):

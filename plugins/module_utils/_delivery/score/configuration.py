@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import data_key
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import database_uri, flag_file
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import aws_access, database_uri, flag_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, Part, PodField, SecretKey, digest, short_name
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.placeholders import literal
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import BINDING_ROOT, BINDING_VARIABLE
@@ -56,6 +56,7 @@ def of(context: Context, container: Container) -> Configuration:
         env=[
             *_about(context, container, values),
             *_telemetry(context, container, values),
+            *aws_access.variables(context, values),
             *(flag_file.variables(context, values) if own else []),
             *(_binding_root(context) if own else []),
             *_direct_variables(direct),

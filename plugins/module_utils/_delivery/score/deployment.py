@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import VERSION
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import SECRET_VERSIONS
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import H2C, LOGIN_PORT_NAME
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import asked, configuration, login, pod
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import asked, aws_access, configuration, login, pod
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import ANNOTATION, Context, Manifest, digest
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT
@@ -56,7 +56,7 @@ def pod_annotations(context: Context, configurations: Mapping[str, Configuration
     ours = {f"{ANNOTATION}/config-hash": config_hash(configurations)}
     if versions:
         ours[SECRET_VERSIONS] = ",".join(f"{name}={version}" for name, version in sorted(versions.items()))
-    return {**context.workload.annotations, **ours}
+    return {**context.workload.annotations, **ours, **aws_access.pod_annotations(context)}
 
 
 def config_hash(configurations: Mapping[str, Configuration]) -> str:

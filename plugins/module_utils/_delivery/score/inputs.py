@@ -18,16 +18,21 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.va
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import schedule
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.patches import Patch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.values import host, label_name, label_value
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import defaults, quantity, reading
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import AUTOSCALING, HOST, OVERRIDES, VARIABLE, VARIABLE_TEXT
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME, Source
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import PINNED, Autoscaling
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing.service_access import ServiceAccess
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway.listeners import Listener
 
 Values = Mapping[str, Any]
 
-_ITEM_KEYS = ("name", "source", "replicas", "autoscaling", "host", "hosts", "resources", "variables", "rollout", "flags", "processes", "cron", "renamed_from")
+_ITEM_KEYS = (
+    *("name", "source", "replicas", "autoscaling", "host", "hosts", "resources", "variables", "rollout", "flags"),
+    *("processes", "cron", "renamed_from", "aws_role", "aws_secrets"),
+)
 
 
 @dataclass(frozen=True)
@@ -47,6 +52,7 @@ class Service:
     processes: Mapping[str, Values] = field(default_factory=dict)
     cron: Mapping[str, Values] = field(default_factory=dict)
     renamed_from: str = ""
+    aws: ServiceAccess = field(default_factory=ServiceAccess)
 
 
 @dataclass(frozen=True)
@@ -160,6 +166,8 @@ class Settings:
     dns: Sequence[str] = ()
     scrape_namespaces: Sequence[str] = ("observability",)
     log_storage: str = ""
+    aws_region: str = ""
+    patches: Sequence[Patch] = ()
 
 
 @dataclass(frozen=True)
@@ -209,6 +217,7 @@ def _service(item: Values, index: int, project: Path) -> Service:
         flags=item.get("flags") or {},
         autoscaling=_autoscaling(item.get("autoscaling"), where),
         renamed_from=renamed_from,
+        aws=ServiceAccess.of(item, where),
     )
 
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     claims,
     configuration,
@@ -49,6 +50,7 @@ class Request:
     released: Mapping[str, Mapping[str, Any]] | None = None
     existing: Mapping[str, Any] | None = None
     mesh: Mapping[str, Any] | None = None
+    patches: Sequence[Mapping[str, Any]] | None = None
 
 
 @dataclass(frozen=True)
@@ -75,7 +77,7 @@ def render_request(request: Request) -> Rendered:
     services = inputs.services(request.services, Path(request.project_dir))
     provided = parse(request.resources or ())
     workloads = validate.load([service.source for service in services], provided)
-    settings = inputs.settings(request.environment, request.namespace, request.settings)
+    settings, idle_patches = _settings(request)
     environment = render.Environment(
         settings,
         _images(request, workloads),
@@ -96,11 +98,20 @@ def render_request(request: Request) -> Rendered:
     found, warnings = claims.assign(found, claims.existing(request.existing, request.namespace, workloads))
     definitions, meshed = render.render_all(found, settings, request.namespace_objects), mesh.Mesh.of(request.mesh)
     definitions = mesh.enclose(definitions, request.namespace, meshed) if meshed else definitions
+    warnings += [*patches.warnings(settings.patches, definitions), *idle_patches]
     warnings += mesh.warnings((request.existing or {}).get("tree"), meshed)
     strategies = [each for each in map(rollout.strategy, found) if each]
     warnings += [text for context in found for text in (*login.warnings(context), *routing.warnings(context))]
     warnings += [text for context in found for text in rollout.warnings(context)]
     return Rendered(definitions, {context.name: _describe(context) for context in found}, strategies, warnings, claims.volumes(found))
+
+
+def _settings(request: Request) -> tuple[inputs.Settings, list[str]]:
+    """Also return a warning for each patch that is for another set than the services."""
+    settings = inputs.settings(request.environment, request.namespace, request.settings)
+    given = patches.read(request.patches)
+    idle = [f"{patch.title} matches nothing, because its role has no objects here" for patch in given if patch.set]
+    return replace(settings, patches=patches.of_set(given, "")), idle
 
 
 def _images(request: Request, workloads: Sequence[Workload]) -> dict[str, inputs.Image]:

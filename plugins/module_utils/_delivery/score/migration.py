@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.migration_work import work_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.parts import MIGRATION_EFFECT, MIGRATION_INPUTS, service_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, disk, pod
@@ -42,7 +43,7 @@ def job(context: Context, configurations: Mapping[str, Configuration]) -> Manife
     annotations = {_FILES: files} if files else {}
     if files and not unwatched(context):
         inputs, annotations[MIGRATION_EFFECT] = _inputs_and_effect(context, migration, files)
-        spec["template"]["metadata"]["annotations"] = {MIGRATION_INPUTS: inputs}
+        spec["template"]["metadata"].setdefault("annotations", {})[MIGRATION_INPUTS] = inputs
     name = f"{context.name[:_PREFIX].rstrip('-')}-migrate-{digest(spec)}"
     metadata = context.metadata(name, "migration", annotations)
     return {"apiVersion": "batch/v1", "kind": "Job", "metadata": metadata, "spec": spec}
@@ -58,11 +59,15 @@ def _spec(context: Context, migration: Migration, config: Configuration) -> Mani
         # Not the workload's own: if only one pod can use a claim, the Job would wait for the old version.
         "volumes": pod.volumes(context, {main.name: config}),
     }
-    return {
+    spec = {
         "activeDeadlineSeconds": migration.timeout,
         "backoffLimit": RETRIES,
         "template": {"metadata": {"labels": context.labels("migration")}, "spec": disk.limited(own, context.settings.log_storage)},
     }
+    # A Job is immutable, so its name must cover the patches.
+    unnamed = {"kind": "Job", "metadata": context.metadata("", "migration"), "spec": spec}
+    patched: Manifest = patches.applied(context.settings.patches, unnamed)["spec"]
+    return patched
 
 
 def _inputs_and_effect(context: Context, migration: Migration, files: str) -> tuple[str, str]:

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAMESPACE_NAME
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import login, outside
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import aws_access, login, outside
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, selector
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.inputs import Binding, Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.workload import LOGIN_PORT, Port, Resource
@@ -107,6 +107,7 @@ def _egress(context: Context, calls: bool) -> list[Manifest]:
         ports = [_called(port, context.others[name].ports)]
         rules.append({"ports": ports, "to": [{"podSelector": {"matchLabels": selector(name)}}]})
     rules += login.egress(context) if calls else []
+    rules += aws_access.egress(context)
     for called in context.workload.egress:
         rules.append({"ports": [_port(called.port, called.protocol)], "to": [{"ipBlock": outside.block(called.address)}]})
     if context.telemetry:

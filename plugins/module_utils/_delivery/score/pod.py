@@ -10,7 +10,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import HOSTNAME, ZONE
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED, RESTRICTED_CONTAINER, RESTRICTED_POD
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import TEMPORARY_SIZE, TEMPORARY_VOLUME, VOLUME_PREFIX
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import configuration, disk, login, probes, quantity
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import aws_access, configuration, disk, login, probes, quantity
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.configuration import Configuration
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.context import Context, Manifest, digest, short_name
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import TEMPORARY
@@ -109,7 +109,7 @@ def container(context: Context, source: Container, config: Configuration) -> Man
         **({"env": config.env} if config.env else {}),
         "resources": _amounts(context, source),
         "securityContext": RESTRICTED_CONTAINER,
-        "volumeMounts": [*scratch, *config.mounts, *mounted],
+        "volumeMounts": [*scratch, *config.mounts, *mounted, *aws_access.mounts(context)],
     }
 
 
@@ -117,7 +117,7 @@ def volumes(context: Context, configurations: Mapping[str, Configuration]) -> li
     """Create the volumes that every pod of a service has: writable folders, bindings and files."""
     files = [volume for config in configurations.values() for volume in config.volumes]
     scratch = [{"name": _writable_name(path), "emptyDir": {"sizeLimit": quantity.kubernetes(size)}} for path, size in _writable(context).items()]
-    return [*scratch, *configuration.binding_volumes(context), *files]
+    return [*scratch, *configuration.binding_volumes(context), *files, *aws_access.volumes(context)]
 
 
 def _writable(context: Context) -> dict[str, str]:

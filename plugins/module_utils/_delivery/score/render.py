@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     acceptance,
     configuration,
@@ -127,7 +128,7 @@ def render_all(found: Sequence[Context], settings: Settings, with_namespace: boo
     for name, count in Counter((item["kind"], item["metadata"]["name"]) for item in manifests).items():
         if count > 1:
             raise InvalidInput(f"two services create the same {name[0]} {name[1]}; rename a service, container, process or resource")
-    return manifests
+    return [patches.applied(settings.patches, manifest) for manifest in manifests]
 
 
 def needs_hash(context: Context) -> str:

@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.terminal im
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import (
     acceptance,
+    aws_access,
     enforced,
     inputs,
     migration,
@@ -138,6 +139,9 @@ def _resources(found: Sequence[Context], namespace: str, login_secret: str) -> d
             own, id_ = f"{context.origin}-{resource.name}", sharing.shared_id(resource)
             if item := context.provided.get(resource.name):
                 resources["secret"] += [_existing_secret(secret, output, wanted) for output, secret in sorted(item.secrets.items())]
+            elif source := aws_access.source(context, resource):
+                referred = {"name": own, "existing": True, "source": source}
+                resources["secret"].append({**referred, "deliver": wanted | {"secret": own}})
             elif own_secrets.is_own(resource):
                 name = short_name(own_secrets.stored_name(context.origin, resource))
                 alias = own_secrets.alias(context.workload.metadata, resource)
@@ -182,7 +186,7 @@ def _delivery(output: str, wanted: Mapping[str, str]) -> dict[str, str]:
 def _all_warnings(found: Sequence[Context], provided: Sequence[Provided]) -> list[str]:
     warnings = [text for context in found for text in (*_about_files(context), *context.warnings, *acceptance.warnings(context), *_warnings(context))]
     warnings += [text for context in found for text in (*processes.warnings(context), *_about_extensions(context), *_unused_hosts(context))]
-    warnings += [text for context in found for text in migration.warnings(context)]
+    warnings += [text for context in found for text in (*migration.warnings(context), *aws_access.warnings(context))]
     return [*warnings, *_unused_items(provided, found)]
 
 
@@ -318,5 +322,6 @@ def _describe(context: Context) -> dict[str, Any]:
         "migrates": workload.migration is not None,
         "objectives": dict(workload.objectives),
         "verify": dict(workload.verify),
+        **({"aws_role": context.service.aws.role} if context.service.aws.role else {}),
         "login": None if workload.login is None else list(workload.login),
     }

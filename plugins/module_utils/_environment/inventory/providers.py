@@ -19,8 +19,9 @@ CHOICES: Choices = {
     **PROVIDERS,
     "observability_profile": PROFILES,
     "observability_provider": OBSERVERS,
-    "ingress_issuer": ("local_ca", "acme"),
+    "ingress_issuer": ("local_ca", "acme", "files"),
     "eks_nodes": ("auto", "managed"),
+    "eks_cluster": ("slipway", "existing"),
     "slipway_mesh": MESHES,
 }
 """The variables on which the effect of others depends."""
@@ -37,9 +38,11 @@ _NEEDS: Mapping[str, Choices] = {
     r"kind_\w+": {"cluster_provider": ("kind",)},
     r"eks_(?!name\Z)\w+": {"cluster_provider": ("eks",)},
     r"eks_name": {"cluster_provider": ("eks",), "secrets_provider": secrets.needing("eks_name")},
+    r"eks_(version|service_cidr|endpoint_\w+|api_reachable|logs?(_\w+)?|nodegroups|access|oidc|addon\w+|tag_nodes"
+    r"|default_storage_class|deletion_protection|zonal_shift)": {"eks_cluster": ("slipway",)},
     r"eks_nodegroups": {"eks_nodes": ("managed",)},
     r"cluster_kubeconfig|observability_namespace": {"cluster_provider": ("existing",)},
-    r"aws_(account_id|tags)": _ON_AWS,
+    r"aws_(account_id|tags|permissions_boundary)": _ON_AWS,
     r"aws_network|ingress_(cidrs|tags_allowed)": {"cluster_provider": ("kind", "existing")},
     r"aws_registry_environment|registry_(purge|mutable_tags|kms_key|pull_accounts|approvers|pull_through)": {
         "registry_provider": ("ecr",),
@@ -49,7 +52,7 @@ _NEEDS: Mapping[str, Choices] = {
     r"registry_(host|ca_file|auth_file|pull_secret_file)": {"registry_provider": ("existing",)},
     r"postgres_(storage|storage_class|memory_mib|max_connections|scrape_namespaces|upgrade_timeout|backup_hours)": {"postgres_provider": ("local",)},
     r"aws_network|postgres_(instance_class|\w+_gib|multi_az|kms_key|backup_(?!hours\Z)\w+|maintenance_window|deletion_protection|log_\w+"
-    r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data|name|snapshot)": {"postgres_provider": ("rds",)},
+    r"|apply_immediately|ca_bundle_url|rds_timeout|keep_data|name|snapshot|clients)": {"postgres_provider": ("rds",)},
     **{variable: {"secrets_provider": (name,)} for name, variable in secrets.VARIABLES.items()},
     r"secrets_(recovery_days|kms_key|refresh_interval|timeout|operator_\w+)": _OPERATOR,
     r"ingress_(aws|balancers|cidrs|tags_allowed)": {"ingress_provider": ("aws",)},
@@ -59,9 +62,11 @@ _NEEDS: Mapping[str, Choices] = {
     r"|routes|program|image)": _TRAEFIK,
     r"ingress_(idle_timeout|backend_timeout|drain_seconds|hsts_seconds|keep_hostnames|timeout)": {"ingress_provider": ("local", "aws")},
     r"slipway_mesh_mode": {"slipway_mesh": ("istio",)},
+    r"ingress_certificate_files": {"ingress_issuer": ("files",)},
     r"ingress_acme": {"ingress_issuer": ("acme",)},
     r"observability_(?!profile\Z)\w+": {"observability_profile": PROFILES[1:]},
     r"observability_(storage_class|\w+_gib|metrics_retention|verify_kubelets|spans_per_second)": {"observability_provider": ("local",)},
+    r"observability_addon": {"observability_provider": ("aws",)},
     r"observability_image_generation": {"observability_provider": ("local", "existing")},
     r"observability_(receivers|logs_retention)": {"observability_provider": ("local", "aws")},
     r"observability_(prometheus|loki|otlp|jaeger|grafana)": {"observability_provider": ("existing",)},

@@ -57,11 +57,14 @@ class Renewal:
         settings = self.environment.settings
         authority = f"the local CA in {settings.slipway_state_dir}/tls/"
         acme = f"an order with {settings.ingress_acme.get('directory') or 'no directory'} (ACME)"
+        owner = "its owner; Slipway only checks the certificate"
+        issuer = {"acme": acme, "files": f"{owner}, and installs the files"}.get(settings.ingress_issuer, authority)
+        has_own_arns = settings.ingress_provider == "aws" and bool(settings.ingress_aws.get("certificates"))
         lines = {
             "inside the cluster: kubeadm and the kubelets": settings.runs_cluster,
             f"registry: {authority}": settings.registry_provider == "local" and not settings.slipway_guest_of,
-            f"gateway: {acme if settings.ingress_issuer == 'acme' else authority}": settings.ingress_provider == "local",
-            "gateway: its owner; Slipway only checks the certificate": settings.has_gateway,
+            f"gateway: {issuer}": settings.ingress_provider == "local",
+            f"gateway: {owner}": settings.has_gateway or has_own_arns,
             f"PostgreSQL: {authority}": settings.postgres_provider == "local",
             "certificates imported into ACM: their owner, whose files are imported": bool(settings.own["certificates_acm"]),
         }

@@ -12,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.secrets imp
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import PAGES_LOGIN, Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import OBSERVERS, PROFILES, PROVIDERS, Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 
 COMMON = ("slipway_environment", "slipway_namespace", "slipway_domain", "slipway_services", "slipway_secrets", "slipway_project_dir", "slipway_state_dir")
 """Settings of every environment, besides its providers."""
@@ -147,7 +148,7 @@ def _zones(settings: Settings) -> Iterator[str]:
 
 
 def _domain(settings: Settings) -> Iterator[str]:
-    if settings.ingress_provider != "aws" or not settings.ingress_aws:
+    if settings.ingress_provider != "aws" or not settings.ingress_aws or dns.is_manual(settings):
         return
     domain, zone = settings.slipway_domain, settings.zone
     if zone and not f".{domain}".endswith(f".{zone}"):
@@ -162,6 +163,7 @@ def _domain(settings: Settings) -> Iterator[str]:
 def _sharing(settings: Settings) -> Iterator[str]:
     shared_by = "slipway_guest_of" if settings.slipway_guest_of else "aws_cluster_environment"
     others = f"and other environments are on this cluster ({shared_by} is {settings.cluster_environment})"
+    others = "and others are on this cluster (eks_cluster is existing)" if settings.borrows_eks else others
     namespace = settings.slipway_namespace
     if not namespace.endswith(f"-{settings.slipway_environment}"):
         yield (f"slipway_namespace is {namespace}, {others}: they would replace each other's services; write {namespace}-{settings.slipway_environment}")

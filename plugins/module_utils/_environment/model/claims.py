@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import OWN_REPOSITORIES, Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run, is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership import kinds
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ownership.rule import Kind
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
@@ -28,7 +29,8 @@ def of(environment: Environment, run: Run, value: Value) -> dict[str, Any]:
     settings = environment.settings
     place = {"region": settings.aws_region, "profile": settings.aws_profile}
     if run.stage == "teardown":
-        return {**place, "claims": [_claim(kinds.CLUSTER, [settings.eks_name], _cluster_tags(environment))]}
+        cluster = _claim(kinds.CLUSTER, [settings.eks_name], _cluster_tags(environment))
+        return {**place, "claims": [] if settings.borrows_eks else [cluster]}
     roles = _roles(run)
     by_role = {
         "registry": _of_registry(environment),
@@ -36,7 +38,7 @@ def of(environment: Environment, run: Run, value: Value) -> dict[str, Any]:
         "ingress": _of_dns(environment),
         "postgres": _of_database(environment, value),
         "secrets": _of_secrets(environment),
-        "observability": _of_observability(environment),
+        "observability": _of_observability(environment, value),
         "backup": _of_backups(environment),
     }
     claims = [claim for role, its_claims in by_role.items() if role in roles for claim in its_claims if claim["names"]]
@@ -80,9 +82,12 @@ def _unused_repositories(environment: Environment) -> list[str]:
 
 def _of_cluster(environment: Environment, value: Value) -> Iterator[Claim]:
     settings, earlier = environment.settings, environment.results.of("eks")
-    if settings.cluster_provider != "eks":
-        return
     name, tags = settings.eks_name, _cluster_tags(environment)
+    if settings.cluster_provider == "eks":
+        accounts = [f"{settings.slipway_namespace}/{service}" for service in existing.service_roles(environment)]
+        yield _claim(kinds.ASSOCIATION, accounts, environment.tags, within=name)
+    if not settings.creates_eks:
+        return
     if environment.shares_volumes and not earlier.get("shared_storage_class"):
         yield _claim(kinds.FILE_SYSTEM, [name], tags)
         yield _claim(kinds.ROLE, [f"{name}-aws-efs-csi-driver"], tags)
@@ -110,7 +115,7 @@ def _hosts(environment: Environment) -> dict[str, Any] | None:
     settings = environment.settings
     is_new = settings.cluster_provider == "eks" and "eks" not in environment.results
     may_replace = is_on(settings.ingress_aws.get("overwrite_records")) or dns.is_on(settings)
-    if settings.ingress_provider != "aws" or not is_new or may_replace:
+    if settings.ingress_provider != "aws" or not is_new or may_replace or dns.is_manual(settings):
         return None
     zone = {"zone": settings.zone, "zone_id": settings.ingress_aws.get("zone_id") or ""}
     return {"names": environment.hosts, "cluster": settings.eks_name, **zone}
@@ -156,7 +161,7 @@ def _stored_name(secret: Mapping[str, Any]) -> str:
     return str(delivered or secret.get("name"))
 
 
-def _of_observability(environment: Environment) -> Iterator[Claim]:
+def _of_observability(environment: Environment, value: Value) -> Iterator[Claim]:
     """The names of alarms and dashboards are known only later, so their whole prefix must be free."""
     settings, tags = environment.settings, environment.tags
     if settings.observer != "aws" or settings.profile == "off" or environment.results.of("observability").get("alarms"):
@@ -164,9 +169,10 @@ def _of_observability(environment: Environment) -> Iterator[Claim]:
     cluster, cluster_tags = settings.eks_name, _cluster_tags(environment)
     logs = [f"/aws/otel/containerinsights/{cluster}/{source}" for source in ("application", "host")]
     in_dashboards = re.sub("[^A-Za-z0-9-]", "-", environment.name.replace(".", "--"))
-    yield _claim(kinds.ROLE, [f"{cluster}-{_CLOUDWATCH}"], cluster_tags)
-    yield _claim(kinds.LOG_GROUP, [*logs, f"/aws/cwagent/{cluster}/otlp"], cluster_tags)
-    yield _claim(kinds.ADDON, [_CLOUDWATCH], cluster_tags, within=cluster)
+    if value("observability_addon") != "existing":
+        yield _claim(kinds.ROLE, [f"{cluster}-{_CLOUDWATCH}"], cluster_tags)
+        yield _claim(kinds.LOG_GROUP, [*logs, f"/aws/cwagent/{cluster}/otlp"], cluster_tags)
+        yield _claim(kinds.ADDON, [_CLOUDWATCH], cluster_tags, within=cluster)
     yield _claim(kinds.TOPIC, [f"slipway-{environment.name}-{severity}" for severity in ("page", "ticket")], tags)
     yield _claim(kinds.ALARM, [f"slipway/{environment.name}/*"], tags)
     yield _claim(kinds.DASHBOARD, [f"slipway_{in_dashboards}_*"], tags)

@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._data.servers.typ
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing.network import DATABASES
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
 
 _REPOSITORIES = (
@@ -110,13 +111,20 @@ class Environment:
         if not cluster.get("vpc"):
             return {}
         # If an environment has its own subnets, its pods may reach only these, and not the database of another environment.
-        own = (cluster["subnets"].get("isolated") or {}).get(self.name)
+        isolated = cluster["subnets"].get("isolated") or {}
+        own = isolated.get(self.name) or isolated.get(DATABASES)
         return {
             "vpc_id": cluster["vpc"]["id"],
             "subnets": list((own["ids"] if own else cluster["subnets"]["private"]).values()),
             "security_groups": [cluster["security_group"]],
             "cidrs": own["cidrs"] if own else [cluster["vpc"]["cidr"]],
         }
+
+    @property
+    def vpc_cidrs(self) -> list[str]:
+        """The address ranges of the EKS cluster's VPC; empty for other clusters."""
+        vpc = self.cluster.get("vpc") or {}
+        return [vpc["cidr"], *vpc.get("further_cidrs", ())] if vpc.get("cidr") else []
 
     @property
     def asked_charts(self) -> dict[str, Mapping[str, Any]]:
@@ -312,7 +320,8 @@ class Environment:
     @property
     def scanned(self) -> list[str]:
         """The namespaces whose images are scanned; empty for all. The rest of an existing cluster, or of a host's, belongs to others."""
-        if self.settings.cluster_provider != "existing" and not self.settings.slipway_guest_of:
+        settings = self.settings
+        if settings.cluster_provider != "existing" and not (settings.slipway_guest_of or settings.borrows_eks):
             return []
         own = self.namespaces["observability"]
         return list(dict.fromkeys([*self.watched, *([own, f"{own}-agents"] if self.observed else [])]))
@@ -326,8 +335,8 @@ class Environment:
         tags = {"slipway:environment": settings.cluster_environment, "slipway:cluster": settings.eks_name, **settings.aws_tags}
         used = [name for part, name in self.own_namespaces.items() if part != "backup" or settings.slipway_backups]
         own = [settings.slipway_namespace, *used] if settings.shares_cluster else []
-        network = (self.cluster.get("vpc") or {}).get("cidr")
-        nodes = {"storage_class": self.cluster.get("storage_class", ""), "grows": settings.eks_nodes == "auto", "cidrs": [network] if network else []}
+        grows = settings.eks_nodes == "auto"
+        nodes = {"storage_class": self.cluster.get("storage_class", ""), "grows": grows, "cidrs": self.vpc_cidrs}
         return {"name": settings.eks_name, "namespaces": own, "tags": tags, **nodes}
 
     @property

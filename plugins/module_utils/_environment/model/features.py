@@ -4,12 +4,15 @@
 
 from __future__ import annotations
 
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import declaration as postgres
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.admission import declaration as admission
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.flagger import declaration as flagger
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import declaration as promotion
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan import declaration as scan
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates import declaration as certificates
 from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 from ansible_collections.slipway.platform.plugins.module_utils._infra.gateway import declaration as gateway
@@ -40,4 +43,7 @@ FEATURES = (
     scan.FEATURE,
     costs.FEATURE,
     secrets.FEATURE,
+    patches.FEATURE,
+    existing.FEATURE,
+    postgres.FEATURE,
 )

@@ -13,9 +13,11 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, read_text
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
 
 ROLES = tuple(role for role in TAKES if role not in ("image", "release"))
@@ -26,6 +28,7 @@ _VARIABLES = {
     COMMON: (
         *("slipway_namespace", "slipway_domain", "slipway_login", "slipway_mesh", "slipway_mesh_mode", "cluster_provider"),
         *("aws_account_id", "aws_region", "aws_tags", "aws_network", "aws_cluster_environment", "aws_registry_environment"),
+        "aws_permissions_boundary",
     ),
     "secrets": ("slipway_secrets",),
     "charts": ("slipway_charts",),
@@ -76,7 +79,12 @@ def _of_services(environment: Environment, part: str) -> Iterator[tuple[str, str
     for item in (environment.score.get("resources") or {}).get("secret" if part == "secrets" else part) or ():
         user = item.get("deliver") or item
         yield f"resource {user['service']}.{user['resource']}", " ".join(filter(None, (part, item.get("name") or item.get("id"))))
+        if source := item.get("source"):
+            yield from _lines(f"source of {user['service']}.{user['resource']}", source)
     yield from _besides_resources(environment, part)
+    for number, patch in enumerate(patches.of_role(environment.settings, part), 1):
+        target = " ".join(filter(None, (patch["kind"], patch["name"])))
+        yield from _lines(f"patch {number} of {target}", patch["merge"])
 
 
 def _besides_resources(environment: Environment, part: str) -> Iterator[tuple[str, str]]:
@@ -86,8 +94,9 @@ def _besides_resources(environment: Environment, part: str) -> Iterator[tuple[st
         yield from ((f"repository {name}", "present") for name in names)
     elif part == "ingress":
         yield from ((f"host {host}", "served") for host in score.get("hosts") or ())
-    elif part == "eks" and environment.shares_volumes:
-        yield "shared volumes", "present"
+        yield from _own_certificate(environment)
+    elif part == "eks":
+        yield from _of_cluster(environment)
     elif part == "charts":
         local = {name: Path(file) for name, file in charts.files(environment.settings).items()}
         yield from ((f"files of {name}", _content(file if file.suffix == ".tgz" else file.parent)) for name, file in local.items())
@@ -95,6 +104,18 @@ def _besides_resources(environment: Environment, part: str) -> Iterator[tuple[st
         for name, service in (score.get("services") or {}).items():
             yield f"objectives of {name}", json.dumps(service["objectives"], sort_keys=True)
             yield f"rules and dashboards of {name}", _content(Path(service["source"], "observability"))
+
+
+def _of_cluster(environment: Environment) -> Iterator[tuple[str, str]]:
+    if environment.shares_volumes:
+        yield "shared volumes", "present"
+    yield from ((f"IAM role of {name}", arn) for name, arn in existing.service_roles(environment).items())
+
+
+def _own_certificate(environment: Environment) -> Iterator[tuple[str, str]]:
+    settings = environment.settings
+    if file := settings.own["ingress_certificate_files"].get("certificate_file"):
+        yield "certificate", _content(Path(settings.slipway_project_dir, Path(str(file)).expanduser()))
 
 
 def _content(path: Path) -> str:

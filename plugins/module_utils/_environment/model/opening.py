@@ -21,6 +21,7 @@ def view(environment: Environment, run: Run, features: Mapping[str, Any]) -> dic
         **_records(environment, run),
         **_data(environment, run),
         **_services(environment, run, features),
+        "own_certificate": bool(features["own_certificate"]) and not (run.switches.offline or run.rolls_back),
     }
 
 

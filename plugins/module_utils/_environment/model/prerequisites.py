@@ -12,11 +12,14 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run, is_on
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run, is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings, Value
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 
 _OF_SITE = ("build", "provision", "deploy")
 _OF_BUILD = {"registry", "image"}
+_SERVICE_CIDR = "172.20.0.0/16"
+"""The default of the role eks."""
 
 
 @dataclass(frozen=True)
@@ -49,6 +52,7 @@ def of(environment: Environment, run: Run, value: Value) -> list[Prerequisite]:
         return []
     settings, roles = environment.settings, _roles(run)
     listed = [*_of_cluster(settings, roles, value), *_of_account(settings, run, roles)]
+    listed += _of_company(environment, run, roles, value)
     listed += _of_backups(settings, run, roles)
     listed += _of_source(environment, run, value)
     if run.stage in _OF_SITE:
@@ -66,9 +70,10 @@ def _roles(run: Run) -> set[str]:
 
 
 def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[Prerequisite]:
-    if settings.cluster_provider != "eks":
+    if not settings.creates_eks:
         return
-    if not is_on(value("eks_api_reachable")):
+    is_reached_inside = settings.own["eks_vpc"] and value("eks_endpoint_private_cidrs")
+    if not (is_on(value("eks_api_reachable")) or is_reached_inside):
         yield Prerequisite("eks_endpoint_public_cidrs", "eks" in roles, value("eks_endpoint_public_cidrs"))
     yield Prerequisite("eks_access", "eks" in roles, value("eks_access"))
     if not (settings.own["slipway_login"] or value("eks_oidc")):
@@ -76,13 +81,53 @@ def _of_cluster(settings: Settings, roles: set[str], value: Value) -> Iterator[P
 
 
 def _of_account(settings: Settings, run: Run, roles: set[str]) -> Iterator[Prerequisite]:
-    if settings.cluster_provider == "eks" and run.stage != "rebuild":  # the plan is in us-east-1, which may be down
+    if settings.creates_eks and run.stage != "rebuild":  # the plan is in us-east-1, which may be down
         yield Prerequisite("account_plan", "eks" in roles and not run.checks, {"nodes": settings.eks_nodes})
     if settings.ingress_provider == "aws":
         yield Prerequisite("ingress_aws", "ingress" in roles, settings.ingress_aws)
         yield Prerequisite("slipway_domain", False, settings.slipway_domain)
     if settings.registry_provider == "ecr":
         yield Prerequisite("registry_pull_accounts", "registry" in roles, list(settings.registry_pull_accounts))
+
+
+def _of_company(environment: Environment, run: Run, roles: set[str], value: Value) -> Iterator[Prerequisite]:
+    """These lookups take seconds, so only a run that uses a setting makes them. A failover has left the region."""
+    settings = environment.settings
+    if not settings.on_aws or run.stage == "rebuild":
+        return
+    roles = set(TAKES) if run.promotes and run.switches.provision else roles
+    if "eks" in roles and settings.cluster_provider == "eks":
+        yield from _of_network(environment, value)
+    if (boundary := settings.own[existing.BOUNDARY]).startswith("arn:") and roles - _OF_BUILD - {"release"}:
+        yield Prerequisite(existing.BOUNDARY, True, boundary)
+    clients = value("postgres_clients")
+    if "postgres" in roles and settings.postgres_provider == "rds" and clients and isinstance(clients, list):
+        vpc_id = settings.own["eks_vpc"].get("id") or environment.network.get("vpc_id")
+        yield Prerequisite("postgres_clients", True, {"clients": clients, "vpc_id": vpc_id})
+    yield from _of_services(settings, roles)
+
+
+def _of_network(environment: Environment, value: Value) -> Iterator[Prerequisite]:
+    """The role eks checks a network again that an earlier run has used."""
+    settings, vpc = environment.settings, environment.settings.own["eks_vpc"]
+    if vpc and "eks" not in environment.results:
+        services = {"eks_service_cidr": value("eks_service_cidr") or _SERVICE_CIDR} if settings.creates_eks else {}
+        place = {"vpc": vpc, "zones": list(settings.eks_zones), "apart_from": services, "cluster": settings.eks_name}
+        yield Prerequisite("eks_vpc", True, place)
+    if settings.borrows_eks:
+        cluster = {"name": settings.eks_name, "vpc_id": vpc.get("id"), "nodes": settings.eks_nodes}
+        yield Prerequisite("eks_cluster", True, cluster)
+
+
+def _of_services(settings: Settings, roles: set[str]) -> Iterator[Prerequisite]:
+    for place, access in existing.access_of_services(settings).items():
+        if access.role and "eks" in roles:
+            role = {"place": place, "arn": access.role, "account": settings.aws_account_id}
+            yield Prerequisite("aws_role", True, role)
+        for name, reference in access.secrets.items() if "secrets" in roles else ():
+            if reference.region in ("", settings.aws_region):
+                secret = {"place": f"{place}.aws_secrets.{name}", "secret": reference.secret}
+                yield Prerequisite("aws_secrets", True, secret)
 
 
 def _of_source(environment: Environment, run: Run, value: Value) -> Iterator[Prerequisite]:

@@ -84,6 +84,7 @@ class Settings:
     eks_name: str = ""
     eks_zones: Sequence[str] = ()
     eks_nodes: str = "auto"
+    eks_cluster: str = "slipway"
     ingress_aws: Mapping[str, Any] = field(default_factory=dict)
     ingress_gateway: Mapping[str, Any] = field(default_factory=dict)
     ingress_issuer: str = "local_ca"
@@ -234,7 +235,17 @@ class Settings:
 
     @property
     def shares_cluster(self) -> bool:
-        return self.cluster_environment != self.slipway_environment
+        """Whether others may use the cluster, too: further environments, or a company's own programs."""
+        return self.cluster_environment != self.slipway_environment or self.borrows_eks
+
+    @property
+    def creates_eks(self) -> bool:
+        return self.cluster_provider == "eks" and not self.borrows_eks
+
+    @property
+    def borrows_eks(self) -> bool:
+        """Whether the environment runs on an EKS cluster that Slipway neither changes nor deletes."""
+        return self.cluster_provider == "eks" and self.eks_cluster == "existing"
 
     @property
     def zone(self) -> str:

@@ -20,6 +20,7 @@ def home(settings: Settings, own_kubeconfig: str = "") -> dict[str, Any]:
         return {}
     provider = settings.cluster_provider
     kubeconfig = settings.cluster_kubeconfig if provider == "existing" else f"{settings.cluster_dir}/kubeconfig"
+    access = {"account_id": settings.aws_account_id, "region": settings.aws_region, "profile": settings.aws_profile}
     return {
         "environment": settings.slipway_environment,
         "provider": provider,
@@ -32,7 +33,7 @@ def home(settings: Settings, own_kubeconfig: str = "") -> dict[str, Any]:
         "lease": settings.slipway_environment if settings.slipway_guest_of else settings.cluster_environment,
         "cluster": settings.eks_name if provider == "eks" else settings.embedded_name,
         "api_port": settings.kind_api_port,
-        "aws": {"account_id": settings.aws_account_id, "region": settings.aws_region, "profile": settings.aws_profile},
+        "aws": {**access, **({"existing": True} if settings.borrows_eks else {})},
         "paths": {name: getattr(settings, name) for name in (*_PATHS, *(["gateway_ca_file"] if settings.gateway_ca_file else []))},
     }
 

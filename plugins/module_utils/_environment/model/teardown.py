@@ -10,6 +10,7 @@ from itertools import groupby
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._infra.external_dns import declaration as dns
 
 Item = Mapping[str, Any]
 """A part in AWS as ``aws_sweep`` returns it: kind, id, name, because, ends."""
@@ -58,8 +59,13 @@ class Teardown:
     @property
     def takes_cluster(self) -> bool:
         """Whether to remove the cluster. A shared cluster is removed with its last environment; if it can't be checked, others may still use it."""
-        shared = self.environment.settings.shares_cluster
-        return not shared or self.seen.cluster_status == "absent" or (self.seen.reached and not self.seen.inside.get("others"))
+        return self.is_last and not self.environment.settings.borrows_eks
+
+    @property
+    def is_last(self) -> bool:
+        """Whether no other environment is left on the cluster, so that the parts which they share can go."""
+        is_alone = self.seen.reached and not self.seen.inside.get("others")
+        return not self.environment.settings.shares_cluster or self.seen.cluster_status == "absent" or is_alone
 
     @property
     def unseen(self) -> str:
@@ -78,8 +84,8 @@ class Teardown:
     def environments(self) -> list[str]:
         """Values of the tag slipway:environment to search for. The parts of a shared cluster itself have the common name of its environments."""
         settings = self.environment.settings
-        together = [settings.cluster_environment] if settings.shares_cluster and self.takes_cluster else []
-        return [self.environment.name, *together]
+        together = [settings.cluster_environment] if self.is_last else []
+        return list(dict.fromkeys([self.environment.name, *together]))
 
     @property
     def clusters(self) -> list[str]:
@@ -106,7 +112,7 @@ class Teardown:
     def aliases(self) -> list[dict[str, Any]]:
         """DNS names of the load balancers found in the cluster."""
         settings = self.environment.settings
-        if settings.ingress_provider != "aws":
+        if settings.ingress_provider != "aws" or dns.is_manual(settings):
             return []
         names = {"zone": settings.ingress_aws.get("zone") or "", "zone_id": settings.ingress_aws.get("zone_id") or ""}
         hosts = [*self.environment.hosts, *self.environment.results.of("ingress").get("kept", ())]
@@ -125,12 +131,12 @@ class Teardown:
     @property
     def observed_cluster(self) -> dict[str, Any]:
         """The cluster for the role observability, which keeps the add-on if the cluster has namespaces."""
-        return self.environment.observability_cluster | ({"namespaces": []} if self.takes_cluster else {})
+        return self.environment.observability_cluster | ({"namespaces": []} if self.is_last else {})
 
     def as_dict(self) -> dict[str, Any]:
         """Return all values that the playbook reads, as plain data."""
         names = ("takes_cluster", "unseen", "namespaces", "environments", "clusters", "log_groups", "keep", "registry_stays", "aliases", "pending", "listing")
-        for_roles = ("all_but_aliases", "balancers", "observed_cluster")
+        for_roles = ("is_last", "all_but_aliases", "balancers", "observed_cluster")
         values = {name: getattr(self, name) for name in (*names, *for_roles)}
         return {**values, "reached": self.seen.reached, "ending": self.ending()}
 
@@ -170,6 +176,7 @@ class Teardown:
             *([f"- database snapshot {snapshot}, the last of {self.environment.settings.rds_names[0]}"] if snapshot else []),
             *self._standby_stays(),
             *self._cluster_stays(),
+            *self._records_stay(),
             *(f"- {text}" for text in self.seen.inside.get("kept") or ()),
             *self._kept(),
             *(f"- {item['kind']} {_called(item)} until {item['ends']}; {_ENDS[item['kind']].format(arn=item['id'])}" for item in self.seen.items("ending")),
@@ -182,9 +189,16 @@ class Teardown:
             yield f"- in {region}: the replicated database backups, for {settings.postgres_backup_days} days, and the key {key}"
 
     def _cluster_stays(self) -> Iterator[str]:
-        if not self.takes_cluster:
+        if self.environment.settings.borrows_eks:
+            yield f"- cluster {self._cluster}, which is yours, with the definitions of External Secrets"
+        elif not self.takes_cluster:
             others = ", ".join(self.seen.inside.get("others") or ())
             yield f"- cluster {self._cluster}, " + (f"which still contains {others}" if others else "because its objects could not be checked")
+
+    def _records_stay(self) -> Iterator[str]:
+        if dns.is_manual(self.environment.settings) and self.environment.hosts:
+            names = ", ".join(self.environment.hosts)
+            yield f"- your DNS records for {names}: delete them, since they lead to no load balancer of yours"
 
     def _kept(self) -> Iterator[str]:
         """Yield each part that stays, with its last day, and the command to remove it earlier."""

@@ -29,6 +29,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import STAGES
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import declaration as existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.mesh import declaration as mesh
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import OWNED
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup import declaration as backups
@@ -97,7 +98,15 @@ def _cluster(environment: Environment) -> dict[str, Any]:
         "guest_of": settings.slipway_guest_of,
         "cluster": environment.cluster,
         "kubeconfig": environment.kubeconfig,
+        "vpc_cidrs": environment.vpc_cidrs,
+        "estimated_cluster": _estimated_cluster(settings),
     }
+
+
+def _estimated_cluster(settings: Settings) -> dict[str, Any]:
+    """Return the keys of ``aws_estimate.cluster`` that depend on who owns the cluster and its network."""
+    nat = "none" if settings.own["eks_vpc"] else settings.own["eks_nat"] or "single"
+    return {"nat": nat, "shared_as": settings.cluster_environment if settings.shares_cluster else ""}
 
 
 def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
@@ -184,6 +193,7 @@ def _backups(environment: Environment, key: str) -> dict[str, Any]:
     settings = environment.settings
     if not settings.slipway_backups:
         return {}
+    access = {"region": settings.aws_region, "profile": settings.aws_profile, "account": settings.aws_account_id}
     return {
         "settings": settings.slipway_backups,
         "environment": environment.name,
@@ -193,7 +203,7 @@ def _backups(environment: Environment, key: str) -> dict[str, Any]:
         "kubeconfig": environment.kubeconfig,
         "embedded": settings.embedded_name if settings.cluster_provider == "kind" else "",
         "eks": settings.eks_name if settings.cluster_provider == "eks" else "",
-        "aws": {"region": settings.aws_region, "profile": settings.aws_profile, "account": settings.aws_account_id},
+        "aws": {**access, **existing.iam(environment)},
         "secrets": secrets.view(environment),
         "key": key,
         "image": environment.results.of("backup").get("image", ""),
@@ -221,7 +231,7 @@ def _telemetry(environment: Environment, run: Run) -> Mapping[str, Any]:
     return receiver
 
 
-def _account(settings: Settings) -> dict[str, str]:
+def _account(settings: Settings) -> dict[str, Any]:
     """Return the account, region and cluster of the inventory. The kubeconfig of an earlier run shows whether it is still the same cluster."""
     return {
         "region": settings.aws_region,
@@ -229,4 +239,5 @@ def _account(settings: Settings) -> dict[str, str]:
         "account_id": settings.aws_account_id,
         "cluster": settings.eks_name if settings.cluster_provider == "eks" else "",
         "kubeconfig": f"{settings.slipway_state_dir}/kubeconfig",
+        **({"existing": True} if settings.borrows_eks else {}),
     }

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import starmap
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Verdict
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite, Source
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import existing
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import source as sources
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import unreadable
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing import options as signing
@@ -78,6 +80,9 @@ class Account:
         if self.meant.kubeconfig and self.meant.kubeconfig.exists():
             return False
         return not self.is_reached or self.reached().find("eks", "describe_cluster", name=self.meant.cluster) is None
+
+
+Check = Callable[[Prerequisite, Account], Iterator[Problem]]
 
 
 def judge(prerequisites: Iterable[Prerequisite], account: Account) -> Verdict:
@@ -275,6 +280,13 @@ def _policy(given: Prerequisite, _account: Account) -> Iterator[Problem]:
         yield Problem(f"{file.name} names signing keys that do not exist ({', '.join(names)}): {advice}")
 
 
+def _of_company(check: Callable[[Aws, Any], Iterator[existing.Finding]]) -> Check:
+    def problems(prerequisite: Prerequisite, account: Account) -> Iterator[Problem]:
+        yield from starmap(Problem, check(account.reached(), prerequisite.value))
+
+    return problems
+
+
 def _items(value: Any) -> list[Any]:
     return value if isinstance(value, list) else []
 
@@ -284,7 +296,13 @@ def _text(mapping: Any, key: str) -> str:
     return value if isinstance(value, str) else ""
 
 
-_CHECKS: Mapping[str, Callable[[Prerequisite, Account], Iterator[Problem]]] = {
+_CHECKS: Mapping[str, Check] = {
+    "eks_vpc": _of_company(existing.vpc),
+    "eks_cluster": _of_company(existing.cluster),
+    "aws_permissions_boundary": _of_company(existing.boundary),
+    "aws_role": _of_company(existing.service_role),
+    "aws_secrets": _of_company(existing.secret),
+    "postgres_clients": _of_company(existing.database_clients),
     "account_plan": _plan,
     "eks_endpoint_public_cidrs": _endpoint,
     "eks_access": _access,

@@ -85,7 +85,7 @@ def _account(
         return prerequisites.Account(identity.Meant(environment, "")), []
     is_readable = aws["kubeconfig"] and not files.is_forbidden(Path(aws["kubeconfig"]).parent)
     kubeconfig = Path(aws["kubeconfig"]) if is_readable else None
-    meant = identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig)
+    meant = identity.Meant(environment, aws["account_id"], aws["cluster"], kubeconfig, aws.get("existing", False))
     if not (aws["account_id"] and aws["region"]) or _WAY_TO_AWS.intersection(map(variable_of, mistakes)):
         return prerequisites.Account(meant), []
     if not checks.is_installed("boto3"):  # the option packages names it

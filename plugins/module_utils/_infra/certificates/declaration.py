@@ -19,9 +19,10 @@ def sources(environment: EnvironmentLike) -> dict[str, Any]:
 
     access = {"region": settings.aws_region, "profile": settings.aws_profile}
     clusters = [{"kubeconfig": environment.kubeconfig}] if environment.kubeconfig else []
+    authorities = [environment.results.of(role).get("ca_file") for role in _with_own_ca(environment)]
     return {
         "endpoints": [*of_roles("endpoints"), *settings.own["certificates_endpoints"]],
-        "files": [*settings.own["certificates_files"]],
+        "files": [*_of_gateway(environment), *settings.own["certificates_files"]],
         "kubernetes": [*clusters, *settings.own["certificates_kubernetes"]],
         "cluster": [*of_roles("cluster"), *settings.own["certificates_cluster"]],
         # The roles declare the AWS services; the inventory has the region and the profile.
@@ -29,18 +30,27 @@ def sources(environment: EnvironmentLike) -> dict[str, Any]:
         "own": [{"path": settings.slipway_state_dir}],
         "ca_file": settings.own["certificates_ca_file"] or _authority(environment),
         # An existing registry or gateway may have an authority of its own.
-        "more_ca_files": [
-            path
-            for role in ("registry", "ingress")
-            if getattr(settings, f"{role}_provider") == "existing" and (path := environment.results.of(role).get("ca_file"))
-        ],
+        "more_ca_files": [path for path in authorities if path],
     }
+
+
+def _with_own_ca(environment: EnvironmentLike) -> list[str]:
+    settings = environment.settings
+    roles = [role for role in ("registry", "ingress") if getattr(settings, f"{role}_provider") == "existing"]
+    return [*roles, *(["ingress"] if _of_gateway(environment) else [])]
+
+
+def _of_gateway(environment: EnvironmentLike) -> list[str]:
+    """Return the file of a team's own certificate, which is watched but never renewed."""
+    gateway = environment.results.of("ingress")
+    return [gateway["certificate"]["certificate_file"]] if gateway.get("issuer") == "files" else []
 
 
 def _authority(environment: EnvironmentLike) -> str:
     """Return the authority to trust besides the system's: the local one, or that of an existing registry. A gateway with ACME needs none."""
     gateway, registry = (environment.results.of(role).get("ca_file") or "" for role in ("ingress", "registry"))
-    return str(registry if environment.gateway_by_acme or environment.settings.has_gateway else gateway or registry)
+    is_of_others = environment.gateway_by_acme or "ingress" in _with_own_ca(environment)
+    return str(registry if is_of_others else gateway or registry)
 
 
 _ENDPOINTS: Option = {"elements": "raw", "keys": "_infra.certificates.expiry.endpoints.endpoint_spec.KEYS"}

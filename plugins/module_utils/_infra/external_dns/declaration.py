@@ -19,7 +19,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.helm impor
 
 NAME = "external-dns"
 """Of the provider, the release and the service account."""
-_PROVIDERS = ("slipway", NAME)
+_MANUAL = "manual"
+_PROVIDERS = ("slipway", NAME, _MANUAL)
 _HOSTS = (
     *("akamai", "alibabacloud", "aws", "aws-sd", "azure", "azure-dns", "azure-private-dns", "civo", "cloudflare", "coredns", "dnsimple", "exoscale"),
     *("gandi", "godaddy", "google", "inmemory", "linode", "ns1", "oci", "ovh", "pdns", "pihole", "plural", "rfc2136", "scaleway", "skydns", "transip"),
@@ -32,6 +33,11 @@ _OF_MARKS = ("registry", "txtOwnerId", "txtPrefix", "txtSuffix")
 
 def is_on(settings: SettingsLike) -> bool:
     return bool(settings.own["ingress_dns"].get("provider") == NAME)
+
+
+def is_manual(settings: SettingsLike) -> bool:
+    """Whether people create the records, wherever their DNS is."""
+    return bool(settings.own["ingress_dns"].get("provider") == _MANUAL)
 
 
 def view(environment: EnvironmentLike) -> dict[str, Any]:
@@ -92,6 +98,7 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
     elif set(given) - {"provider"} and not given.get("provider"):
         yield f"ingress_dns has no provider, so its other keys would have no effect: write provider: {NAME}"
     if not is_on(settings):
+        yield from _by_hand(settings) if is_manual(settings) else ()
         return
     if settings.ingress_provider == "openshift":
         yield "ingress_dns: OpenShift has a wildcard record for its router, and an operator of its own for other names: leave ingress_dns out"
@@ -105,6 +112,19 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
         yield "ingress_dns: a new name gets its record after its certificate, so the CA can't reach it: write ingress_acme.challenge with type: dns-01"
     if "charts" in roles and "ingress" not in roles and not _result(environment):
         yield "ingress_dns is new, and the role ingress must prepare the records for external-dns first: run with --tags ingress,charts"
+
+
+def _by_hand(settings: SettingsLike) -> Iterator[str]:
+    has_balancer, balancer = settings.ingress_provider == "aws", settings.ingress_aws
+    for key in sorted(set(settings.own["ingress_dns"]) - {"provider", *([] if has_balancer else ["targets"])}):
+        yield f"ingress_dns.{printable(key)} has no effect with provider: manual: leave it out"
+    if not has_balancer and settings.own["ingress_dns"].get("targets"):
+        yield from _targets(settings)
+    if has_balancer and not balancer.get("certificates"):
+        yield "ingress_aws.certificates: ACM can't validate names in your DNS: list the ARNs of your certificates"
+    for key in ("zone", "zone_id", "overwrite_records") if has_balancer else ():
+        if balancer.get(key):
+            yield f"ingress_aws.{key} has no effect with ingress_dns.provider: manual: leave it out"
 
 
 def _result(environment: EnvironmentLike) -> Mapping[str, Any]:

@@ -37,6 +37,17 @@ def balancer_mistakes(environment: EnvironmentLike) -> list[str]:
     return list(balancer.mistakes(environment.score.get("services") or {}, pages, environment.settings.ingress_aws))
 
 
+def own_certificate(environment: EnvironmentLike) -> dict[str, Any]:
+    """Return the options of ``gateway_certificate_info`` for a team's certificate that this run installs; else {}."""
+    settings = environment.settings
+    if "ingress" not in environment.roles or environment.stage == "rebuild":
+        return {}
+    if settings.ingress_provider == "aws" and (arns := settings.ingress_aws.get("certificates")):
+        return {"acm": {"arns": arns, "region": settings.aws_region, "profile": settings.aws_profile}, "files": None}
+    has_files = (settings.ingress_provider, settings.ingress_issuer) == ("local", "files")
+    return {"acm": None, "files": settings.own["ingress_certificate_files"]} if has_files else {}
+
+
 def conflicts(environment: EnvironmentLike) -> Iterator[str]:
     settings = environment.settings
     if settings.has_gateway and "ingress_gateway" not in settings.unset:
@@ -44,4 +55,5 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
 
 
 _INPUTS = {"ingress_gateway": {"like": "gateway_info.gateway", "optional": True}}
-FEATURE = Feature(inputs=_INPUTS, conflicts=conflicts, view={"gateway": view, "balancer_mistakes": balancer_mistakes})
+_VIEW = {"gateway": view, "balancer_mistakes": balancer_mistakes, "own_certificate": own_certificate}
+FEATURE = Feature(inputs=_INPUTS, reads={"ingress_certificate_files": {}}, conflicts=conflicts, view=_VIEW)

@@ -57,7 +57,9 @@ def mistakes(settings: SettingsLike) -> Iterator[str]:
         yield "slipway_login.ca_file: EKS only accepts a provider with a public certificate, at a public address; remove ca_file, or write another issuer_url"
     entries = given.get("access")
     developers = [entry for entry in entries if isinstance(entry, Mapping) and entry.get("role") == "developer"] if isinstance(entries, list) else []
-    if settings.shares_cluster and not all(entry.get("namespaces") for entry in developers):
+    if settings.cluster_provider == "eks" and not settings.creates_eks and entries:
+        yield "slipway_login.access: Slipway lets nobody into an existing cluster: remove access, and bind your own roles"
+    elif settings.shares_cluster and not all(entry.get("namespaces") for entry in developers):
         yield (
             "slipway_login.access: a developer has no namespaces, and other environments are on this cluster: name those of all environments, since each "
             f"run replaces the permissions, such as namespaces: [{settings.slipway_namespace}] "

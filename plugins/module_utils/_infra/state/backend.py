@@ -43,6 +43,10 @@ class StateBackend:
             raise InvalidInput("home is missing: in a playbook with Slipway's vars.yml, pass slipway.home")
         return cls(**{**option, "kubeconfig": Path(option["kubeconfig"]), "state_dir": Path(option["state_dir"])})
 
+    @property
+    def borrows_cluster(self) -> bool:
+        return bool(self.aws.get("existing"))
+
     def of_host(self) -> StateBackend:
         """Return the backend of the environment whose embedded cluster this one uses. Their folders are neighbours."""
         folder = self.state_dir.parent / self.host
@@ -73,7 +77,8 @@ class StateBackend:
     def _find_eks(self) -> None:
         aws = Aws(Access(self.aws["region"], self.aws["profile"], attempts=_ATTEMPTS))
         # A cluster of this name in another account, or of another project, is not the environment's.
-        if problems := identity.findings(aws, identity.Meant(self.environment, self.aws["account_id"], self.cluster)):
+        meant = identity.Meant(self.environment, self.aws["account_id"], self.cluster, is_existing=self.borrows_cluster)
+        if problems := identity.findings(aws, meant):
             raise Conflict("; ".join(problems))
         cluster = (aws.find("eks", "describe_cluster", name=self.cluster) or {}).get("cluster") or {}
         if cluster.get("status") in ("ACTIVE", "UPDATING"):

@@ -253,10 +253,8 @@ def total(balancer: str, metric: str, window: str, groups: str = "") -> str:
 def subscriptions(given: Sequence[Mapping[str, Any]]) -> dict[str, list[dict[str, str]]]:
     """Return the protocol and endpoint of each receiver by severity. Raise ``InvalidInput`` for receivers that SNS can't reach."""
     for index, each in enumerate(given):
-        if each["type"] not in _TAKES:
-            raise InvalidInput(
-                f"receivers[{index}] ({each['name']}): SNS can't send to {each['type']}; write type email, with the address that it has for alerts"
-            )
+        if (kind := receivers.kind_of(each)) not in _TAKES:
+            raise InvalidInput(f"receivers[{index}] ({each['name']}): SNS can't send to {kind}; write type email, with the address that it has for alerts")
         if each["heartbeat"]:
             raise InvalidInput(f"receivers[{index}] ({each['name']}): CloudWatch only reports changes, so there is no heartbeat on AWS; remove the receiver")
     receivers.check(given, _TAKES)

@@ -74,6 +74,7 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
     built_in = rules.alert_names(content for name, content in files.items() if name not in own.rules)
     doubts = [*own.warnings, *_of_objectives(monitored), *tuning.without_effect(monitored.tunings, built_in)]
     mounted = receivers.secrets(params["receivers"])
+    of_addresses = [*receivers.exposed(params["receivers"]), *receivers.unformatted(params["receivers"])]
     result = Result(
         scrape=scrape.configuration(monitored, of_monitors),
         rules=files,
@@ -87,7 +88,7 @@ def observability_config(params: dict[str, Any], check_mode: bool, progress: Pro
         secret_files=receivers.secret_files(mounted),
         targets=targets,
         metrics_server=params["metrics_server"] is None or _wants_metrics_server(client, params, progress),
-        warnings=[*doubts, *own.unshown, *ignored, *untaken, *receivers.exposed(params["receivers"])],
+        warnings=[*doubts, *own.unshown, *ignored, *untaken, *of_addresses],
         alerts_off=tuning.switched_off(monitored.tunings),
     )
     if params["stack"] is None:
@@ -195,6 +196,7 @@ def cloudwatch_config(params: dict[str, Any], check_mode: bool, progress: Progre
             *tuning.without_effect(tunings, {alarm.alert for alarm in built_in}),
             *cloudwatch_resources.warnings(database),
             *receivers.untaken(params["receivers"], ()),
+            *receivers.unformatted(params["receivers"]),
             *(warning for service in services for warning in objectives.warnings(service)),
         ],
     )

@@ -35,7 +35,7 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
             "drill": f"{environment.namespaces['backup']}-drill",
             "puller": _puller(environment),
             # Its two pods avoid each other, and would keep two nodes.
-            "addons": ["metrics-server"] if settings.cluster_provider == "eks" and settings.eks_nodes == "auto" else [],
+            "addons": ["metrics-server"] if settings.creates_eks and settings.eks_nodes == "auto" else [],
             "alarms": observed.get("alarms") or "",
         },
     }

@@ -24,7 +24,7 @@
     zone_id: "{{ ingress_aws.zone_id | default('') }}"
     records: "{{ __ingress_aws_records }}"
     overwrite: "{{ __ingress_dns_overwrite }}"
-  when: ingress_provider == 'aws' and ingress_records != 'keep' and not __ingress_dns_on
+  when: ingress_provider == 'aws' and ingress_records != 'keep' and not (__ingress_dns_on or __ingress_dns_manual)
 
 - name: Ensure the records and the permissions of external-dns
   ansible.builtin.include_tasks: external.yml

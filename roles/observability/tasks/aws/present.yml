@@ -34,6 +34,7 @@
     tags: "{{ __observability_aws_tags }}"
     only_own: true
   register: __observability_aws_iam
+  when: observability_addon == 'slipway'
 
 # The agent would create these groups without a retention.
 - name: Ensure the log groups and their retention
@@ -41,6 +42,7 @@
     groups: "{{ __observability_aws_retentions }}"
     tags: "{{ __observability_aws_tags }}"
     only_own: true
+  when: observability_addon == 'slipway'
 
 - name: Ensure the EKS add-on that collects metrics, logs and traces
   slipway.platform.eks_addon:
@@ -55,6 +57,7 @@
     tags: "{{ __observability_aws_tags }}"
     timeout: "{{ observability_timeout }}"
     only_own: true
+  when: observability_addon == 'slipway'
 
 - name: Ensure the topics that send notices
   slipway.platform.sns_topic:

@@ -1,5 +1,5 @@
 ---
-- name: Ensure the security group admits only the nodes
+- name: Ensure the security group admits only the nodes and the listed clients
   slipway.platform.security_group:
     vpc_id: "{{ postgres_network.vpc_id }}"
     security_groups:
@@ -7,6 +7,7 @@
         description: The database {{ postgres_name }}
         ingress:
           - {ports: ["{{ __postgres_port }}"], sources: "{{ postgres_network.security_groups }}", description: nodes}
+          - {ports: ["{{ __postgres_port }}"], sources: "{{ postgres_clients }}", description: clients}
         egress: []
     tags: "{{ postgres_tags }}"
     only_own: true

@@ -6,6 +6,7 @@
 - name: Ensure the secrets in Secrets Manager
   slipway.platform.secretsmanager_secret:
     secrets: "{{ __secrets_in_aws }}"
+    referenced: "{{ __secrets_referenced }}"
     tags: "{{ secrets_tags }}"
     only_own: true
   register: __secrets_manager

@@ -11,9 +11,9 @@ from typing import NamedTuple
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import plan
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import plan, readers
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.extensions import enter
-from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import owner_of
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.model import owner_of, readers_of
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Psql
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.sql import identifier, literal
 
@@ -36,7 +36,8 @@ SELECT jsonb_build_object(
   'extensions', (SELECT coalesce(jsonb_agg(ARRAY[extname, nspname] ORDER BY e.oid), '[]') FROM pg_extension e JOIN pg_namespace n ON n.oid = extnamespace),
   'own', (SELECT coalesce(jsonb_agg(what), '[]') FROM pg_database d, LATERAL (
     SELECT 'the setting ' || split_part(unnest(setconfig), '=', 1) FROM pg_db_role_setting WHERE setdatabase = d.oid
-    UNION SELECT 'the rights of ' || pg_get_userbyid(grantee) FROM aclexplode(datacl) WHERE grantee NOT IN (0, datdba)) AS own(what)
+    UNION SELECT 'the rights of ' || pg_get_userbyid(grantee) FROM aclexplode(datacl) WHERE grantee NOT IN (0, datdba)
+      AND pg_get_userbyid(grantee) <> datname || '{readers_of("")}') AS own(what)
     WHERE datname = current_database()) || (SELECT coalesce(jsonb_agg('the rights on ' || p.oid::regprocedure), '[]')
     FROM pg_proc p JOIN pg_depend ON (classid, objid, deptype) = (p.tableoid, p.oid, 'e')
     LEFT JOIN pg_init_privs i ON (classoid, objoid) = (p.tableoid, p.oid)
@@ -199,7 +200,7 @@ class Staging:
         return script
 
     def swap(self) -> str:
-        return exchange(self.database, self.name, f"{self.database}.old")
+        return exchange(self.database, self.name, f"{self.database}.old") + readers.grant(self.database)
 
 
 def exchange(live: str, new: str, old: str) -> str:

@@ -34,6 +34,8 @@ class Result(Converged):
     secrets: list[dict[str, str]] = field(default_factory=list)
     shared: dict[str, str] = field(default_factory=dict)
     warnings: list[str] = field(default_factory=list)
+    referenced: dict[str, str] = field(default_factory=dict)
+    read_referenced: list[Mapping[str, Any]] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,6 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import input_files
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
@@ -23,6 +22,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.resu
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import take
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.tags import texts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.wait import Seen, until_done
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pair
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509.pair import Pair
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import certificates
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import IDENTITY, Result
 from cryptography import x509
@@ -95,7 +96,7 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     return _present(aws, request, ours, theirs, check_mode)
 
 
-def _present(aws: Aws, request: Request, ours: Files, theirs: Imported | None, check_mode: bool) -> Result:
+def _present(aws: Aws, request: Request, ours: Pair, theirs: Imported | None, check_mode: bool) -> Result:
     before, after = _state(theirs.leaf, theirs.chain) if theirs else {}, _state(ours.leaf, ours.chain)
     done = [] if before == after else [f"import {after['serial']} as {request.title}"]
     if request.tags is not None:
@@ -127,7 +128,7 @@ def _state(leaf: x509.Certificate, chain: tuple[x509.Certificate, ...]) -> dict[
     return {"serial": f"{leaf.serial_number:x}", "sha256": _sha256(leaf), "chain": behind}
 
 
-def _import(aws: Aws, request: Request, ours: Files, arn: str) -> str:
+def _import(aws: Aws, request: Request, ours: Pair, arn: str) -> str:
     """Import the certificate and wait until ACM returns it."""
     new = request.tags or {NAME: request.name}
     where: dict[str, Any] = {"CertificateArn": arn} if arn else {"Tags": tags.pairs(new)}
@@ -157,33 +158,13 @@ def _absent(aws: Aws, request: Request, theirs: Imported | None, check_mode: boo
     )
 
 
-@dataclass(frozen=True)
-class Files:
-    """``chain``: the certificates of the issuers. The key is sent to AWS and nowhere else."""
-
-    leaf: x509.Certificate
-    chain: tuple[x509.Certificate, ...]
-    key: bytes = field(repr=False)
-
-
-def _read_files(request: Request, now: datetime) -> Files:
-    """Read the certificate, its chain and its key. Raises ``InvalidInput`` if ACM would refuse them or clients would not accept them."""
-    public, secret = input_files.public(request.certificate_file, "certificate_file"), input_files.private(request.key_file, "key_file")
-    try:
-        leaf, *chain = x509.load_pem_x509_certificates(public)
-    except ValueError:
-        raise InvalidInput(f"certificate_file: {request.certificate_file} must contain the certificate and then its chain, in PEM") from None
-    try:
-        key = serialization.load_pem_private_key(secret, password=None)
-    except (ValueError, TypeError):
-        raise InvalidInput(f"key_file: {request.key_file} must contain a key in PEM without a password") from None
-    if key.public_key() != leaf.public_key():
-        raise InvalidInput(f"key_file: the key in {request.key_file} does not belong to the first certificate in {request.certificate_file}")
-    if not isinstance(key, rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey):
-        raise InvalidInput(f"key_file: ACM accepts RSA and ECDSA, but the key in {request.key_file} is {_key_type(leaf)}")
-    if leaf.not_valid_after_utc <= now:
-        raise InvalidInput(f"certificate_file: {request.certificate_file} expired on {leaf.not_valid_after_utc:%Y-%m-%d}; renew it first")
-    return Files(leaf, tuple(chain), secret)
+def _read_files(request: Request, now: datetime) -> Pair:
+    """Raise ``InvalidInput`` if ACM would refuse the files, or clients would not accept them."""
+    files = pair.read(request.certificate_file, request.key_file, now)
+    if not isinstance(files.leaf.public_key(), rsa.RSAPublicKey | ec.EllipticCurvePublicKey):
+        kind = _key_type(files.leaf)
+        raise InvalidInput(f"key_file: ACM accepts RSA and ECDSA, but the key in {request.key_file} is {kind}")
+    return files
 
 
 def _pem(certificates: tuple[x509.Certificate, ...]) -> bytes:
@@ -196,11 +177,7 @@ def _sha256(certificate: x509.Certificate) -> str:
 
 def _domain(certificate: x509.Certificate) -> str:
     """Return the first DNS name in alphabetical order, or "" if there is none."""
-    try:
-        names = certificate.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
-    except x509.ExtensionNotFound:
-        return ""
-    return min(names.get_values_for_type(x509.DNSName), default="")
+    return min(pair.dns_names(certificate), default="")
 
 
 def _key_type(certificate: x509.Certificate) -> str:

@@ -11,7 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import imported, issued, listener
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import existing, imported, issued, listener
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.certificates import Result
 
 Request = issued.Request | imported.Request | listener.Request
@@ -20,6 +20,10 @@ _OF_IMPORTED = ("certificate_file", "key_file", "name", "arn")
 
 
 def acm_certificate(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    if params.get("existing") and params["state"] == "present":
+        return existing.check(connect(params, progress), params["existing"], params["hostnames"])
+    if params.get("existing") and not (params["zone"] or params["zone_id"]):
+        return Result()  # without a zone, there is none that an earlier run has requested
     wanted = request(params)
     return ensure(connect(params, progress), wanted, check_mode)
 

@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks import insights
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster import find, node_groups
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.cluster import dns_address, find, node_groups
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.insights import Insight
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.state import seen
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.eks.versions import Offered, Support, offered
@@ -45,6 +45,8 @@ class Result:
     vpc_id: str = ""
     oidc_issuer: str = ""
     platform_version: str = ""
+    version: str = ""
+    dns_address: str = ""
     settings: Mapping[str, Any] = field(default_factory=dict)
     tags: Mapping[str, str] = field(default_factory=dict)
     issues: str = ""
@@ -97,6 +99,8 @@ def _of(result: Result, found: Mapping[str, Any]) -> Result:
         vpc_id=vpc.get("vpcId", ""),
         oidc_issuer=((found.get("identity") or {}).get("oidc") or {}).get("issuer", ""),
         platform_version=found.get("platformVersion", ""),
+        version=found.get("version", ""),
+        dns_address=dns_address(seen(found)["service_cidr"]),
         settings=seen(found),
         tags=found.get("tags") or {},
         issues=health(found),

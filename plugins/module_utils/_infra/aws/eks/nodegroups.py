@@ -39,6 +39,7 @@ _FIXED = {
     "ami_type": "amiType",
     "capacity_type": "capacityType",
     "disk_size": "diskSize",
+    "launch_template": "launchTemplate",
 }
 _VERSIONS = {"version": "version", "release_version": "releaseVersion"}
 _UNAVAILABLE = re.compile(r"([1-9]\d?|100)(%?)")
@@ -242,6 +243,7 @@ def seen(found: Mapping[str, Any]) -> Settings:
         "ami_type": found.get("amiType", ""),
         "capacity_type": found.get("capacityType", "ON_DEMAND"),
         "disk_size": found.get("diskSize"),
+        "launch_template": (found.get("launchTemplate") or {}).get("name", ""),
         "version": found.get("version", ""),
         "release_version": found.get("releaseVersion", ""),
         "scaling": {"min": scaling.get("minSize"), "max": scaling.get("maxSize"), "desired": scaling.get("desiredSize")},
@@ -305,6 +307,8 @@ def _creation(name: str, settings: Settings, tags: Mapping[str, str]) -> Setting
     parameters |= {
         member: settings[key] for key, member in (("version", "version"), ("release_version", "releaseVersion"), ("labels", "labels")) if settings.get(key)
     }
+    if "launch_template" in settings:
+        parameters["launchTemplate"] = {"name": settings["launch_template"]}
     if settings.get("taints"):
         parameters["taints"] = [_api_taint(each) for each in settings["taints"]]
     if "scaling" in settings:

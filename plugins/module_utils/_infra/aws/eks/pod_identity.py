@@ -62,7 +62,7 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
     asked = wanted(params["associations"], params["state"])
     there = _there(aws, cluster, missing_is_fine=check_mode or absent)
     _refuse_owned(asked, there)
-    others = [key for key in there if key not in asked] if params["purge"] else []
+    others = [key for key in _within_purge(there, params) if key not in asked]
     ids = {key: there[key]["associationId"] for key in (*asked, *others) if key in there}
     looked_at = [key for key in ids if not there[key].get("ownerArn")]
     found = dict(zip(looked_at, aws.together(lambda key: _read(aws, cluster, ids[key]), looked_at), strict=True))
@@ -76,6 +76,11 @@ def task(aws: Aws, params: Mapping[str, Any], check_mode: bool) -> Result:
         delete = "delete_pod_identity_association"
         aws.together(lambda key: aws.find("eks", delete, clusterName=cluster, associationId=found[key]["associationId"]), gone)
     return result
+
+
+def _within_purge(keys: Iterable[Key], params: Mapping[str, Any]) -> list[Key]:
+    namespace = params.get("purge_namespace")
+    return [key for key in keys if params["purge"] and namespace in (None, key[0])]
 
 
 def _guarded(

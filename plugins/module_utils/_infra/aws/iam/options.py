@@ -52,8 +52,13 @@ def request(params: Mapping[str, Any]) -> Request:
     if twice:
         raise InvalidInput(f"roles: {', '.join(twice)} is listed twice; list each role once")
     owner = Owner.of(params)
-    roles = tuple(_role(item, owner.tags) for item in params["roles"])
+    bounded = [_with_boundary(item, params.get("permissions_boundary")) for item in params["roles"]]
+    roles = tuple(_role(item, owner.tags) for item in bounded)
     return Request(roles, params["state"] == "absent", params["purge_tags"], owner)
+
+
+def _with_boundary(item: Mapping[str, Any], common: str | None) -> Mapping[str, Any]:
+    return {**item, "permissions_boundary": common} if item["permissions_boundary"] is None else item
 
 
 def _role(item: Mapping[str, Any], common: Mapping[str, str]) -> Role:

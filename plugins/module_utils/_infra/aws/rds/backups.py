@@ -14,9 +14,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import modules
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
-from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, wait
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, upstream, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.rds import fields
 
@@ -178,7 +177,4 @@ def copy_label(name: str, instance: Mapping[str, Any], subnet_group: str) -> str
 
 
 def _run(aws: Aws, module: str, **options: Any) -> None:
-    access = aws.access
-    # amazon.aws refuses a profile together with the keys of the shell.
-    profile = {"profile": access.profile, "access_key": "", "secret_key": "", "session_token": ""} if access.profile else {}
-    modules.RUN.run(f"amazon.aws.{module}", region=aws.region, endpoint_url=access.endpoint("rds"), **profile, **options)
+    upstream.write(aws, "rds", module, **options)

@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import apply as applying
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, patches
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import (
     CLAIM,
@@ -78,7 +78,10 @@ def backup_jobs(params: dict[str, Any], check_mode: bool, progress: Progress) ->
         granted |= _retire_roles(client, given, results, check_mode, progress)
     if not objects and not client.get(NAMESPACE, None, params["namespace"]):
         return Result(entries, changed=granted, warnings=warnings)
-    applied = applying.apply(client, Request(SET, params["namespace"], tuple(flatten(objects)), wait=False, check=check_mode), progress)
+    manifests, of_patches = patches.for_set(params.get("patches"), SET, flatten(objects))
+    warnings += of_patches
+    request = Request(SET, params["namespace"], tuple(manifests), wait=False, check=check_mode)
+    applied = applying.apply(client, request, progress)
     scheduled = sorted(labels.of(each)[claims.PART] for each in objects if each["kind"] == CRON_JOB.kind)
     cluster = Store.of(option["state"]) if filed else None
     # A rebuild saves all at its end.

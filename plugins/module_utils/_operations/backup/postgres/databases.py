@@ -12,6 +12,7 @@ from typing import IO
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._data.postgres import readers
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps import dump, load, staging
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.extensions import enter
@@ -121,7 +122,8 @@ class Databases:
         live, owner = identifier(database), identifier(owner_of(database))
         script = "" if database in names else f"CREATE DATABASE {live} OWNER {owner};\nREVOKE ALL ON DATABASE {live} FROM PUBLIC;\n"
         opened = f"REVOKE CONNECT ON DATABASE {live} FROM CURRENT_USER;\nGRANT CONNECT ON DATABASE {live} TO {owner};\n"
-        self.psql(f"{script}BEGIN;\n{staging.exchange(database, new, old)}{opened}{_closed(identifier(old), database)}COMMIT;\n")
+        script += f"BEGIN;\n{staging.exchange(database, new, old)}{opened}{_closed(identifier(old), database)}COMMIT;\n"
+        self.psql(script + readers.grant(database))
 
     def _need_owner(self, database: str) -> None:
         if not self.psql(f"SELECT 1 FROM pg_roles WHERE rolname = {literal(owner_of(database))};\n").strip():

@@ -56,6 +56,8 @@ class ClusterAccess:
 
     def _has_addons(self) -> bool:
         """The role ``eks`` ends with an add-on. A cluster without any is still being made, and has no data."""
+        if self.backend.borrows_cluster:
+            return True
         return bool(self.aws.listed("eks", "list_addons", "addons", clusterName=self.backend.cluster))
 
     def _has_nodes(self) -> bool:

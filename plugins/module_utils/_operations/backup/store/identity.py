@@ -78,6 +78,7 @@ def _ensure(aws: Aws, given: Given, name: str, statements: Sequence[bucket.State
         trust=bucket.policy([trust | {"Condition": {"StringEquals": {"aws:SourceAccount": given.aws["account"]}}}]),
         managed_policies=(),
         inline_policies={"store": bucket.policy(statements)},
+        permissions_boundary=given.aws.get("permissions_boundary"),
         tags=_owner(given).tags,
     )
     made = roles.ensure(aws, Request((role,), owner=_owner(given)), check_mode)

@@ -159,7 +159,7 @@ def test_each_setting_that_another_provider_ignores_is_a_warning(tmp_path: Path)
     others |= {"registry_provider": ["local", "ecr", "existing"], "postgres_provider": ["local", "rds"]}
     others |= {"secrets_provider": ["local"]}
     others |= {"ingress_provider": ["local", "openshift"], "observability_provider": ["local", "aws", "existing"]}
-    others |= {"slipway_mesh": ["none"]}
+    others |= {"slipway_mesh": ["none"], "eks_cluster": ["existing"]}
     for name in CATALOGUE.names:
         for choices in providers.needs(name):
             variables = inventory(name) | {key: next(each for each in others[key] if each not in values) for key, values in choices.items()}

@@ -1,0 +1,32 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rules for ``postgres_readers`` that need no server, so that the first check has them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values
+
+_LONGEST_NAME = 40
+
+
+def wrong_readers(items: Sequence[Any]) -> Iterator[str]:
+    """A name becomes that of a Secret, and a part of that of a role."""
+    names = [str(item["name"]) for item in items if isinstance(item, Mapping) and item.get("name")]
+    for name in dict.fromkeys(names):
+        if fault := values.label_name(name, _LONGEST_NAME):
+            yield f"postgres_readers: {fault}"
+        elif name.partition("-")[0] == "pg":
+            yield f"postgres_readers: PostgreSQL reserves the names that begin like {name}: choose another"
+        elif names.count(name) > 1:
+            yield f"postgres_readers has {name} twice: a reader has one database, so give each a name of its own"
+
+
+def conflicts(environment: EnvironmentLike) -> Iterator[str]:
+    return wrong_readers(environment.settings.own["postgres_readers"])
+
+
+FEATURE = Feature(reads={"postgres_readers": ()}, conflicts=conflicts)

@@ -1,0 +1,91 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The module ``gateway_certificate_info``."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from datetime import datetime
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CERTIFICATES, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Access, Aws
+from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 import pair
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import existing
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.x509.oid import ExtendedKeyUsageOID
+
+_WHERE = "ingress_certificate_files"
+_FOR_SERVERS = {ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE}
+
+
+@dataclass(frozen=True)
+class Result:
+    """``certificates``: for files, a single item with the keys that ``local_ca`` and ``acme_certificate`` return, too."""
+
+    certificates: list[dict[str, Any]]
+    warnings: list[str] = field(default_factory=list)
+    changed: ClassVar[bool] = False
+
+
+def gateway_certificate_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> Result:
+    if acm := params["acm"]:
+        existing.check(Aws(Access(acm["region"], acm["profile"]), progress), acm["arns"], params["hostnames"])
+        return Result([])
+    files, now = params["files"], utc_now()
+    if not (files and files["certificate_file"] and files["key_file"]):
+        raise InvalidInput(f"ingress_issuer is files: write certificate_file and key_file in {_WHERE}")
+    try:
+        given = pair.read(Path(files["certificate_file"]), Path(files["key_file"]), now)
+    except InvalidInput as error:
+        raise InvalidInput(f"{_WHERE}.{error.message}") from None
+    leaf = given.leaf
+    if faults := [*_of_text(Path(files["certificate_file"])), *_of_use(leaf, now), *_of_chain(given, now)]:
+        raise InvalidInput(f"{_WHERE}.certificate_file: {'; '.join(faults)}")
+    names = pair.dns_names(leaf)
+    if lacking := pair.uncovered(params["hostnames"], names):
+        valid = f"it is for {printable(', '.join(names)) or 'no DNS name'}"
+        advice = "get one with all names, or change the host"
+        raise InvalidInput(f"{_WHERE}: the certificate is not valid for {', '.join(lacking)} ({valid}): {advice}")
+    facts = {
+        "certificate_file": files["certificate_file"],
+        "dns": names,
+        "not_before": stamp(leaf.not_valid_before_utc),
+        "not_after": stamp(leaf.not_valid_after_utc),
+        "serial": f"{leaf.serial_number:x}",
+        "sha256": leaf.fingerprint(hashes.SHA256()).hex(),
+    }
+    lacks_chain = not given.chain and leaf.issuer != leaf.subject and not files["ca_file"]
+    return Result([facts], [f"{_WHERE}.certificate_file has no chain, which many clients need"] if lacks_chain else [])
+
+
+def _of_text(file: Path) -> Iterator[str]:
+    """Go's reader of PEM finds a block only at the beginning of a line (encoding/pem, Decode)."""
+    if re.search(rb"[^\n]-----BEGIN ", read_file(file, CERTIFICATES)):
+        yield "each BEGIN must start a line: add the missing line break, and save the file without a byte order mark"
+
+
+def _of_use(leaf: x509.Certificate, now: datetime) -> Iterator[str]:
+    if leaf.not_valid_before_utc > now:
+        yield f"it is valid only from {stamp(leaf.not_valid_before_utc)}: keep the earlier one until then"
+    usages = [extension.value for extension in leaf.extensions if isinstance(extension.value, x509.ExtendedKeyUsage)]
+    if usages and _FOR_SERVERS.isdisjoint(usages[0]):
+        yield "it is not for servers: get one with the usage serverAuth"
+
+
+def _of_chain(given: pair.Pair, now: datetime) -> Iterator[str]:
+    """Clients put a chain in order, and stop at a CA that they trust. So only the first issuer is certain."""
+    if not given.chain:
+        return
+    issuers = [certificate for certificate in given.chain if certificate.subject == given.leaf.issuer]
+    if not issuers:
+        yield "its chain lacks the certificate's issuer: append the chain that came with it"
+    elif all(issuer.not_valid_after_utc <= now for issuer in issuers):
+        yield "the issuer in its chain has expired: append the current chain"

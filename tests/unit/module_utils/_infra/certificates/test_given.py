@@ -1,0 +1,61 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A team's own certificate files, as people save them."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.given.task import gateway_certificate_info
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
+
+KEY = ec.generate_private_key(ec.SECP256R1())
+
+
+def pem(name="*.example.com", issuer="Issuing CA", days=(-1, 30), usage=x509.ExtendedKeyUsageOID.SERVER_AUTH):
+    start, end = (datetime.now(UTC) + timedelta(days=number) for number in days)
+    subject, signer = (x509.Name.from_rfc4514_string(f"CN={text}") for text in (name, issuer))
+    builder = x509.CertificateBuilder(signer, subject, KEY.public_key(), 7, start, end)
+    builder = builder.add_extension(x509.SubjectAlternativeName([x509.DNSName(name.replace(" ", ""))]), critical=False)
+    builder = builder.add_extension(x509.ExtendedKeyUsage([usage]), critical=False)
+    return builder.sign(KEY, hashes.SHA256()).public_bytes(Encoding.PEM)
+
+
+CHAIN = pem("Issuing CA", "Root CA")
+
+
+def check(folder, content):
+    (folder / "shop.crt").write_bytes(content)
+    (folder / "shop.key").write_bytes(KEY.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
+    (folder / "shop.key").chmod(0o600)
+    files = {"certificate_file": str(folder / "shop.crt"), "key_file": str(folder / "shop.key"), "ca_file": None}
+    return gateway_certificate_info({"files": files, "acm": None, "hostnames": ["shop.example.com"]}, False, print)
+
+
+def test_a_fitting_certificate_is_described(tmp_path):
+    result = check(tmp_path, (pem() + pem("Root CA", "Root CA") + CHAIN).replace(b"\n", b"\r\n"))
+    assert (result.certificates[0]["dns"], result.warnings) == (["*.example.com"], [])
+    assert ["has no chain" in warning for warning in check(tmp_path, pem()).warnings] == [True]
+
+
+FAULTY = {
+    "not valid for shop.example.com": pem("*.example.org") + CHAIN,
+    "expired on": pem(days=(-9, -1)) + CHAIN,
+    "valid only from": pem(days=(1, 9)) + CHAIN,
+    "not for servers": pem(usage=x509.ExtendedKeyUsageOID.CLIENT_AUTH) + CHAIN,
+    "lacks the certificate's issuer": pem() + pem("Other CA"),
+    "its chain has expired": pem() + pem("Issuing CA", days=(-9, -1)),
+    "missing line break": pem().strip() + CHAIN,
+    "byte order mark": b"\xef\xbb\xbf" + pem() + CHAIN,
+}
+
+
+@pytest.mark.parametrize("said", FAULTY)
+def test_a_file_that_clients_would_refuse_is_refused(tmp_path, said):
+    with pytest.raises(InvalidInput, match=f"^ingress_certificate_files.*{said}"):
+        check(tmp_path, FAULTY[said])
