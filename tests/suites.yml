@@ -96,10 +96,12 @@ suites:
       - tests/unit/module_utils/_infra/aws/cloudwatch
       - tests/unit/module_utils/_infra/aws/ecr
       - tests/unit/module_utils/_infra/aws/efs
+      - tests/unit/module_utils/_infra/aws/existing
       - tests/unit/module_utils/_infra/aws/groups
       - tests/unit/module_utils/_infra/aws/iam
       - tests/unit/module_utils/_infra/aws/kms
       - tests/unit/module_utils/_infra/aws/logs
+      - tests/unit/module_utils/_infra/aws/ownership
       - tests/unit/module_utils/_infra/aws/quotas
       - tests/unit/module_utils/_infra/aws/rds
       - tests/unit/module_utils/_infra/aws/route53
@@ -298,6 +300,11 @@ suites:
     command: pytest -q --numprocesses=0 tests/rehearsal -k test_a_new_prod
     <<: *rehearsal
     cost: 1150 # measured
+  rehearsal-company:
+    command: pytest -q --numprocesses=0 --exitfirst tests/company
+    cleanup: scripts/rehearse company --down
+    reads: [inventories/iam, examples/company]
+    cost: 2200
   registries:
     command: python tests/integration/promotion/check.py
     cost: 15 # measured

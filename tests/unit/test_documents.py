@@ -38,7 +38,8 @@ def test_make_has_each_target_and_its_files_exist() -> None:
     assert {word for word in words if "=" not in word} <= set(targets)
     given = [word.partition("=") for word in words if "=" in word]
     assert {name for name, _, _ in given} <= {"ARGS", "ENV", "PLAYBOOK", "FAULTS", "MISSING", "LOSE"}
-    assert all((CHECKOUT / value).exists() for name, _, value in given if name in ("ENV", "PLAYBOOK"))
+    named = [value for name, _, value in given if name in ("ENV", "PLAYBOOK")]
+    assert all((CHECKOUT / value).exists() or (CHECKOUT / "examples" / value / "hosts.yml").exists() for value in named)
 
 
 def test_ansible_finds_each_playbook_and_inventory_in_a_new_project(tmp_path) -> None:

@@ -81,7 +81,8 @@ def test_a_mistyped_row_is_refused(row):
 def test_a_name_selects_its_row_or_else_all_its_parts():
     table = suites.load()
     assert names(table.named(["unit", "postgres", "unit"])) == ["unit", "postgres"]
-    assert sorted(names(table.named(["rehearsal", "rehearsal-audit"]))) == ["rehearsal-audit", "rehearsal-prod"]
+    rehearsals = ["rehearsal-audit", "rehearsal-company", "rehearsal-prod"]
+    assert sorted(names(table.named(["rehearsal", "rehearsal-audit"]))) == rehearsals
     assert sorted(names(table.named(["rollouts"]))) == ["rollouts-aws", "rollouts-commands", "rollouts-faults"]
     with pytest.raises(ValueError, match="there is no suite roll; there are: amqp"):
         table.named(["unit", "roll"])
