@@ -105,7 +105,7 @@ class Town:
         town = self
 
         class Mortal:
-            host = transport.host
+            host, access = transport.host, transport.access
 
             def send(self, *args, **kwargs):
                 if town.left is not None:
