@@ -10,6 +10,7 @@ import os
 import secrets
 import sys
 import urllib.request
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -72,3 +73,10 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, exitstatu
 def checkout() -> Path:
     """The root of the checkout under test."""
     return CHECKOUT
+
+
+@pytest.fixture
+def on_separate_machines(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let writers of a tag overtake each other. On one machine they take turns, so the inner one would hang."""
+    turns = "ansible_collections.slipway.platform.plugins.module_utils._clients.oci.turns"
+    monkeypatch.setattr(f"{turns}.taken", nullcontext)

@@ -90,9 +90,10 @@ class Served:
     ``before_put``: runs once, before the next manifest is stored.
     """
 
+    host = "folder"
+
     def __init__(self, folder):
         self.folder, self.before_put = folder, None
-        self.host = f"folder-{id(self)}"  # writers on one machine take turns for a host, and these must meet
 
     def tags(self, _repository):
         return [link.parents[1].name for link in self.folder.path.glob("_manifests/tags/*/current/link")]

@@ -8,14 +8,14 @@ import json
 import random
 import re
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, referrers, turns
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import names, referrers
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference
@@ -29,6 +29,7 @@ from support import signing
 from support.registry import FakeRegistry, Fault, serve
 from support.tree import CHECKOUT
 
+pytestmark = pytest.mark.usefixtures("on_separate_machines")
 START = datetime(2027, 1, 1, tzinfo=UTC)
 KEY = signing.key("ada")
 FIELDS: list[tuple[str, dict[str, Any]]] = [
@@ -44,12 +45,6 @@ REGISTRIES = {
     "embedded, with an old image": ({}, 45),
 }
 STORED = CHECKOUT / "tests/fixtures/stored"
-
-
-@pytest.fixture(autouse=True)
-def on_separate_machines(monkeypatch: pytest.MonkeyPatch) -> None:
-    """On one machine, writers take turns, and so none would overtake another."""
-    monkeypatch.setattr(turns, "taken", nullcontext)
 
 
 class Overtaken(FakeRegistry):

@@ -104,6 +104,7 @@ class KilledError(Exception):
     pass
 
 
+@pytest.mark.usefixtures("on_separate_machines")
 @pytest.mark.parametrize("seed", range(6))
 def test_the_cleanup_removes_snapshots_and_keeps_what_each_writer_has_added(tmp_path, seed):
     dice, shop = random.Random(seed), Folder(tmp_path, "shop")
