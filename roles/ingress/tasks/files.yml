@@ -10,6 +10,6 @@
   ansible.builtin.file:
     path: "{{ ingress_tls_dir }}/{{ item }}"
     state: absent
-  loop: [gateway.crt, gateway.key]
+  with_items: [gateway.crt, gateway.key]
   when: (ingress_tls_dir ~ '/' ~ item) | realpath not in ingress_certificate_files.values() | select | map('realpath')
   vars: {__slipway_deletes: true}
