@@ -115,8 +115,17 @@ def exposed(receivers: Sequence[Values]) -> list[str]:
         f"receivers[{index}] ({item['name']}): `url` is a credential, and each reader of the cluster sees it; "
         "store it as a secret, and name that in `url_secret`"
         for index, item in enumerate(receivers)
-        if item["url"] and (kind_of(item) == "slack" or (kind_of(item) == "webhook" and detector.shape(item["url"])))
+        if _has_credential_in_url(item)
     ]
+
+
+def _has_credential_in_url(item: Values) -> bool:
+    if not item["url"]:
+        return False
+    kind = kind_of(item)
+    if kind == "slack":
+        return True
+    return kind == "webhook" and bool(detector.shape(item["url"]))
 
 
 def unformatted(receivers: Sequence[Values]) -> list[str]:

@@ -23,7 +23,8 @@ def check(aws: Aws, arns: Sequence[str], hostnames: Sequence[str]) -> Result:
     """Return the first certificate as the default one. Raises ``InvalidInput``."""
     first, *others = arns = list(dict.fromkeys(arns))
     described = [_issued(aws, arn) for arn in arns]
-    names = sorted({name for certificate in described for name in certificate.get("SubjectAlternativeNames") or ()})
+    names_by_certificate = [certificate.get("SubjectAlternativeNames") or () for certificate in described]
+    names = sorted(set().union(*names_by_certificate))
     if lacking := uncovered(hostnames, names):
         valid = f"they are for {printable(', '.join(names))}"
         raise InvalidInput(f"{_WHERE}: none is valid for {', '.join(lacking)} ({valid}): add one, or change the host")

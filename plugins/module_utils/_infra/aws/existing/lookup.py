@@ -50,7 +50,8 @@ def _way_out(subnet_id: str, tables: Sequence[Mapping[str, Any]]) -> str:
     """A subnet without a route table of its own has the VPC's main one."""
     own = [table for table in tables if any(link.get("subnet_id") == subnet_id for link in table["associations"])]
     main = [table for table in tables if any(link.get("main") for link in table["associations"])]
-    routes = [route for table in own or main for route in table["routes"]]
+    tables_in_force = own or main
+    routes = [route for table in tables_in_force for route in table["routes"]]
     defaults = [route for route in routes if route.get("destination_cidr_block") == "0.0.0.0/0"]
     return next((route[key] for route in defaults for key in _TARGETS if route.get(key)), "")
 
