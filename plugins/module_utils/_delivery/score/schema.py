@@ -13,6 +13,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import LABEL_TEXT, Schema, mapping, named, text, whole
 from ansible_collections.slipway.platform.plugins.module_utils._base.periods import WHOLE_DAYS
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Topic
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder.secrets import NAME as SECRET_NAME
 
 _TYPE_NAME = r"^[A-Za-z0-9][A-Za-z0-9-]{0,61}[A-Za-z0-9]$"
@@ -185,6 +186,20 @@ OVERRIDES: dict[str, Schema] = {
 
 _ENV_FILE = text("a path below the folder of score.yaml, for example .env", minLength=1)
 
+_ANSWER = mapping(
+    {"if": text("an answer", minLength=1), "add": {"type": "object"}, "do": text("what to do", minLength=1)},
+    ("if",),
+)
+_QUESTION = mapping(
+    {
+        "topic": {"enum": [topic.value for topic in Topic]},
+        "question": text("a question", minLength=1),
+        "evidence": text("the reason to ask"),
+        "answers": {"type": "array", "items": _ANSWER},
+    },
+    ("topic", "question"),
+)
+
 AUTOSCALING = mapping({"min": whole(1, 1000), "max": whole(1, 1000), "cpu": whole(1, 100)}, ("max",))
 SLIPWAY = mapping(
     {
@@ -284,6 +299,7 @@ SLIPWAY = mapping(
             "x-expected": "a map of folders of the source with their places in the image, for example {src: /app/src}",
         },
         "login": {"type": "array", "items": text("a group of the company's login", minLength=1), "x-expected": "a list of groups, for example [shop-team]"},
+        "questions": {"type": "array", "items": _QUESTION, "x-expected": "a list of questions; remove the key with the last"},
         "drainSeconds": whole(0, 600),
         "settleSeconds": whole(1, 240),
         "user": whole(1, 2_147_483_647),

@@ -8,12 +8,15 @@ import re
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.dockerfile import Image
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import Passwords
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 Data = dict[str, Any]
+CONTAINER = ("containers", "web")
+SLIPWAY = ("metadata", "slipway")
 _OURS = ("dns", "web", "env", "login")
 
 
@@ -21,6 +24,11 @@ def label(text: str, most: int = 30) -> str:
     """Return a name that Kubernetes takes. It leaves room for a second one: `shop-worker`."""
     name = re.sub(r"[^a-z0-9]+", "-", text.lower()).strip("-")
     return (name if len(name) > 1 and name[0].isalpha() else f"app-{name}")[:most].strip("-")
+
+
+def lines(at: tuple[str, ...], value: Any) -> Data:
+    """Return the part of score.yaml that has ``value`` below these keys, for an answer."""
+    return {at[0]: lines(at[1:], value) if at[1:] else value}
 
 
 @dataclass(frozen=True)
@@ -32,6 +40,15 @@ class Note:
     why: str
     instead: str = ""
     matters: bool = False
+
+
+@dataclass(frozen=True)
+class Guess:
+    """``at``: the keys that lead to the line in score.yaml. ``why``: completes "guess: ..."."""
+
+    at: tuple[str, ...]
+    what: str
+    why: str
 
 
 @dataclass(eq=False)
@@ -86,6 +103,8 @@ class Draft:
     called: bool = False
     own: dict[str, str] = field(default_factory=dict)
     files: dict[str, str] = field(default_factory=dict)
+    questions: list[Question] = field(default_factory=list)
+    guesses: list[Guess] = field(default_factory=list)
     _names: dict[tuple[str, str], str] = field(default_factory=dict)
 
     def note(self, where: str, what: str, why: str, instead: str = "") -> None:
@@ -93,6 +112,16 @@ class Draft:
 
     def ask(self, where: str, what: str, why: str, instead: str = "") -> None:
         self.project.notes.append(Note(where or self.name, what, why, instead, matters=True))
+
+    def question(self, topic: Topic, text: str, evidence: str, *answers: Answer) -> None:
+        """Leave a question in score.yaml. No environment with a policy takes the service until it is answered."""
+        if all(asked.text != text for asked in self.questions):
+            self.questions.append(Question(topic, text, evidence, answers))
+
+    def guess(self, at: tuple[str, ...], what: str, why: str) -> None:
+        """Mark a line of score.yaml, in the file and in the output. A wrong guess must fail loudly; else ask."""
+        if all(marked.at != at for marked in self.guesses):
+            self.guesses.append(Guess(at, what, why))
 
     def resource(self, wanted: str, declaration: Data) -> str:
         """Declare a resource once, and return its name."""

@@ -6,10 +6,12 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import visible
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import unmarked
 
 _PLAIN = re.compile(
     r"(?!(?:true|false|null|yes|no|on|off|y|n)\Z)[a-z/_][\w./-]*|[0-9]+(?:Mi|Gi|m)|\.|\.env",
@@ -31,6 +33,7 @@ _OPEN = (
     "volumes",
 )
 _WIDTH = 100
+_HOW_TO_ANSWER = "Follow one answer of each question, then remove the question. Until then, no policy admits this."
 
 
 def secrets(draft: Draft) -> list[str]:
@@ -56,7 +59,7 @@ def data(draft: Draft) -> Data:
     if draft.routed:
         route = {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}
         resources |= {"dns": {"type": "dns"}, "web": route}
-    ours = draft.ours | ({"secrets": listed} if listed else {})
+    ours = draft.ours | _filled({"secrets": listed, "questions": [question.data() for question in draft.questions]})
     found = {
         "apiVersion": "score.dev/v1b1",
         "metadata": _filled({"name": draft.name, "annotations": draft.annotations, "slipway": ours}),
@@ -83,16 +86,39 @@ def _ports(draft: Draft) -> Data:
 
 
 def text(draft: Draft) -> str:
-    parts = ["\n".join(_block(key, value, 0)) for key, value in data(draft).items()]
+    marks = {guess.at: guess.why for guess in draft.guesses}
+    parts = ["\n".join(_block((key,), value, marks)) for key, value in data(draft).items()]
     return "# Written by `./slipway init`, and yours from now on.\n" + "\n\n".join(parts) + "\n"
 
 
-def _block(key: str, value: Any, depth: int) -> list[str]:
-    start = f"{'  ' * depth}{flow(key)}:"
-    is_open = depth == 0 or (key in _OPEN and (key != "web" or "image" in value))
+def _block(at: tuple[str, ...], value: Any, marks: Mapping[tuple[str, ...], str]) -> list[str]:
+    """``marks``: the reason of each guess, by its keys. It stands above the line that has those keys."""
+    key, indent = at[-1], "  " * (len(at) - 1)
+    start = f"{indent}{flow(key)}:"
+    if at == (*SLIPWAY, "questions"):
+        return [f"{indent}# {_HOW_TO_ANSWER}", start, *(f"{indent}  {line}" for line in _questions(value))]
+    is_open = len(at) == 1 or (key in _OPEN and (key != "web" or "image" in value))
     if isinstance(value, dict) and (is_open or len(f"{start} {flow(value)}") > _WIDTH):
-        return [start, *(line for name, each in value.items() for line in _block(name, each, depth + 1))]
-    return [f"{start} {flow(value)}"]
+        lines = [start, *(line for name, child in value.items() for line in _block((*at, name), child, marks))]
+        reasons = [marks[at]] if at in marks else []
+    else:
+        lines = [f"{start} {flow(value)}"]
+        reasons = [why for keys, why in marks.items() if keys[: len(at)] == at]
+    return [*(f"{indent}# guess: {_on_one_line(why)}" for why in reasons), *lines]
+
+
+def _questions(questions: Sequence[Data]) -> Iterator[str]:
+    for question in questions:
+        yield f"- topic: {question['topic']}"
+        yield from (f"  {key}: {flow(question[key])}" for key in ("question", "evidence"))
+        yield "  answers:" if question["answers"] else "  answers: []"
+        for answer in question["answers"]:
+            yield f"    - if: {flow(answer['if'])}"
+            yield from (f"      {key}: {flow(answer[key])}" for key in ("add", "do") if key in answer)
+
+
+def _on_one_line(text: str) -> str:
+    return "".join(letter if visible(letter) and letter not in "\n\r\t" else "?" for letter in unmarked(text))
 
 
 def flow(value: Any) -> str:
