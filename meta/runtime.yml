@@ -81,6 +81,7 @@ action_groups:
   patched:
     - backup_jobs
     - k8s_apply
+    - postgres_recover
     - resource_server
   # What registries are reached with can be said once, for group/slipway.platform.registry_access in module_defaults.
   registry_access:

@@ -44,6 +44,7 @@ class LookupModule(EnvironmentLookup):
             "rds_name": view["rds_name"] if environment.settings.postgres_provider == "rds" else "",
             "signers": {name: self.value(variables, name) or {} for name in ("promotion_signer", "promotion_builder")},
             "registry": {**view["registry_access"], "promoted": self.value(variables, "promotion_to") or ""},
+            "patches": view["patches"]["roles"]["patches"],
             "results": {f"{role}_result": result for role, result in environment.results.by_role.items()},
             "commands": {name: started().ansible(name) for name in ("restore", "clone", "delete", "rollback", "site", "backup", "teardown")},
         }

@@ -37,7 +37,11 @@ options:
     elements: str
     default: []
     version_added: 0.1.0
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.backups, slipway.platform.step]
+extends_documentation_fragment:
+  - slipway.platform.controller
+  - slipway.platform.backups
+  - slipway.platform.patches
+  - slipway.platform.step
 attributes:
   check_mode:
     description: Reports a change unless the server serves.

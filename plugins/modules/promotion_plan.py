@@ -138,6 +138,13 @@ options:
         description: The services, rendered with stand-ins for all results of roles, so that they are the same before and after provisioning.
         type: raw
         required: true
+      patched:
+        description:
+          - The sets of objects that patches change, each with its C(name), C(namespace) and C(patches).
+          - If settings differ, the plan shows each value that the patches change in the cluster of O(store).
+        type: list
+        elements: dict
+        version_added: 0.1.0
   commit:
     description:
       - Commit that a pipeline promotes. It is saved with the plan.

@@ -13,6 +13,7 @@ import pytest
 import yaml
 from support import aws
 from support.alb import Scene, define, scene
+from support.environments import Environment
 from support.playbooks import HERE, ansible_playbook
 from support.roles import variable
 
@@ -22,7 +23,10 @@ PLAYBOOK = [
         "name": "Ingress",
         "hosts": "localhost",
         "gather_facts": False,
-        "module_defaults": {"group/slipway.platform.aws": {"region": aws.REGION}},
+        "module_defaults": {
+            "group/slipway.platform.aws": {"region": aws.REGION},
+            "group/slipway.platform.patched": "{{ patched | default({}) }}",
+        },
         "roles": [{"role": "slipway.platform.ingress"}],
         "post_tasks": [TELL],
     }
@@ -99,6 +103,20 @@ def test_a_run_a_second_run_and_a_request(world: Scene) -> None:
     assert "changed=0" in shown
     assert (world.aws.writes, [each for each in world.kube.writes() if "/status" not in each]) == ({}, [])
     assert world.aws.counts["elasticloadbalancing DescribeLoadBalancers"] + world.aws.counts["elbv2 DescribeLoadBalancers"] == 1
+
+
+def test_a_patch_of_the_inventory_puts_a_web_acl_on_the_load_balancer(world: Scene) -> None:
+    waf = {"webACL": f"arn:aws:wafv2:{aws.REGION}:123456789012:regional/webacl/shop/1"}
+    target = {"role": "ingress", "kind": "LoadBalancerConfiguration"}
+    merge = {"metadata": {"annotations": {"example.com/waf": "shop"}}, "spec": {"wafV2": waf}}
+    prod = Environment("prod", slipway_patches=[{"target": target, "merge": merge}])
+    world.service()
+    world.route()
+    result, shown = run(world, patched=prod.of("slipway.patches.roles"))
+    assert result, shown
+    [live] = [item for item in world.kube.objects.values() if item["kind"] == target["kind"]]
+    assert (live["metadata"]["annotations"]["example.com/waf"], live["spec"]["wafV2"]) == ("shop", waf)
+    assert len(world.balancers()) == 1
 
 
 def test_many_and_long_host_names_are_served(world: Scene) -> None:

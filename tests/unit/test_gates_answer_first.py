@@ -148,6 +148,38 @@ def test_a_version_with_a_new_secret_goes_from_machine_to_machine(prod):
     assert run["author"] == listed["requester"]
 
 
+def test_a_plan_shows_the_result_of_patches_and_approvals_cover_it(prod):
+    def patches(tier):
+        merge = {"metadata": {"labels": {"tier": tier}}}
+        targets = [{"role": "postgres", "kind": kind} for kind in ("ConfigMap", "Pod")]
+        return {"slipway_patches": [{"target": target, "merge": merge} for target in targets]}
+
+    def promote(tier, ends):
+        return prod.run("promote", *ROLES, "--diff", ends=ends, settings=patches(tier), **PROMOTE, commit=COMMIT)
+
+    def approve(shown):
+        signer = {"signer": "ada", "key": str(prod.folder / "ada.key")}
+        prod.run("approve", ends=0, version=PROMOTE["version"], plan_hash=hash_in(shown), **signer)
+
+    prod.created()
+    prod.gates(APPROVALS)
+    prod.build("one")
+    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "postgres"}}
+    settings = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "server", "labels": {"tier": "tin"}}}
+    of_role = {"kubeconfig": prod.store["kubeconfig"], "name": "postgres", "namespace": "postgres"}
+    prod.module("k8s_apply", **of_role, definitions=[namespace, settings])
+    with prod.untouched():
+        first = promote("silver", ends=75)
+    assert '~ ConfigMap postgres/server metadata.labels.tier: "tin" -> "silver"' in first
+    assert "~ slipway_patches[1]: result unknown, since it matches no Pod in the cluster yet" in first
+    approve(first)
+    with prod.untouched():
+        second = promote("gold", ends=75)
+    assert ('"tin" -> "gold"' in second, "0 of 1 approvals" in second) == (True, True), second
+    approve(second)
+    assert hash_in(promote("gold", ends=0)) == hash_in(second) != hash_in(first)
+
+
 def test_a_promotion_ends_older_plans_and_a_rejection_its_own(prod):
     prod.created()
     prod.gates(frozen())

@@ -19,6 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.patc
 
 Option = Iterable[Mapping[str, Any]] | None
 _WORKLOADS = ("Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob")
+_PLACEMENT = ("nodeSelector", "tolerations")
 
 
 @dataclass(frozen=True)
@@ -35,6 +36,11 @@ class Patch:
     name: str = ""
     service: str = ""
     process: str = ""
+
+    @property
+    def kinds(self) -> tuple[str, ...]:
+        """The kinds of the objects that it can change."""
+        return (POD, *_WORKLOADS) if self.kind == POD else (self.kind,)
 
     def part_of(self, manifest: Object) -> Object | None:
         """Return the object or its pod template if the patch is for it."""
@@ -82,6 +88,36 @@ def for_set(option: Option, name: str, manifests: Sequence[Object]) -> tuple[lis
     return [applied(patches, manifest) for manifest in manifests], list(warnings(patches, manifests))
 
 
+def placement(pod: Mapping[str, Any]) -> Object:
+    """Return the fields of a pod's spec that choose its nodes. An affinity to other pods is left out."""
+    fields = {key: pod[key] for key in _PLACEMENT if pod.get(key)}
+    of_nodes = (pod.get("affinity") or {}).get("nodeAffinity")
+    return fields | ({"affinity": {"nodeAffinity": of_nodes}} if of_nodes else {})
+
+
+def placement_in_set(option: Option, name: str, workload: str) -> Object:
+    """Return the ``placement`` that the patches of a set give to the pods of this workload."""
+    pod = {"kind": POD, "metadata": {"name": workload}, "spec": {}}
+    return placement(applied(of_set(read(option), name), pod)["spec"])
+
+
+def differences(before: Any, after: Any, path: str = "") -> Iterator[tuple[str, Any, Any]]:
+    """Yield the path of each value that differs, and both values. None stands for a missing one."""
+    if isinstance(before, Mapping) and isinstance(after, Mapping):
+        for key in sorted({*before, *after}):
+            yield from differences(before.get(key), after.get(key), f"{path}.{key}" if path else key)
+    elif _is_merged_by_items(before) and _is_merged_by_items(after):
+        old_items, new_items = ({identity(item): item for item in items} for items in (before, after))
+        for name in old_items | new_items:
+            yield from differences(old_items.get(name), new_items.get(name), f"{path}[{name[0]}]")
+    elif before != after:
+        yield path, before, after
+
+
+def _is_merged_by_items(value: Any) -> bool:
+    return isinstance(value, list) and bool(value) and all(map(identity, value))
+
+
 def warnings(patches: Iterable[Patch], manifests: Sequence[Object]) -> Iterator[str]:
     """Name each patch without effect. It is no error: an inventory also serves earlier and later versions."""
     for patch in patches:
@@ -98,12 +134,15 @@ def warnings(patches: Iterable[Patch], manifests: Sequence[Object]) -> Iterator[
 
 def _containers(pod: Mapping[str, Any]) -> set[str]:
     spec = pod.get("spec") or {}
-    return {container["name"] for key in CONTAINER_LISTS for container in spec.get(key) or ()}
+    containers = [container for key in CONTAINER_LISTS for container in spec.get(key) or ()]
+    return {container["name"] for container in containers}
 
 
 def _merged(current: Any, change: Any) -> Any:
+    if _is_merged_by_items(change):
+        return _merged_list(current, change)
     if not isinstance(change, Mapping):
-        return _merged_list(current, change) if isinstance(change, list) else change
+        return deepcopy(change)
     merged = dict(current) if isinstance(current, Mapping) else {}
     for key, value in change.items():
         if value is None:
@@ -122,8 +161,6 @@ def _merged_containers(current: list[Object], changes: list[Object]) -> list[Obj
 
 
 def _merged_list(current: Any, changes: list[Any]) -> list[Any]:
-    if not changes or not all(map(identity, changes)):
-        return deepcopy(changes)
     items = list(current) if isinstance(current, list) else []
     places = {identity(item): place for place, item in enumerate(items)}
     for change in changes:

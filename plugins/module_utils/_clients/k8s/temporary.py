@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patches
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY, POD, SECRET, Kind, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import ISOLATED
 
@@ -20,15 +21,21 @@ Rules = Sequence[Object] | None
 
 @dataclass(frozen=True)
 class TemporaryPod:
-    """All its objects have its ``labels``, and its ``name`` with a suffix. ``login``: a .dockerconfigjson, or empty."""
+    """All its objects have its ``labels``, and its ``name`` with a suffix. ``login``: a .dockerconfigjson, or empty.
+
+    ``placement``: that of the workload for which it works, from ``patches.placement``. All nodes may have taints.
+    """
 
     name: str
     namespace: str = ""
     labels: Mapping[str, str] = field(default_factory=dict)
     login: bytes = field(default=b"", repr=False)
+    placement: Mapping[str, Any] = field(default_factory=dict)
 
     def manifest(self, kind: Kind, suffix: str = "", **body: Any) -> Object:
-        return kind.manifest(self.name + suffix, self.namespace, self.labels, **body)
+        manifest = kind.manifest(self.name + suffix, self.namespace, self.labels, **body)
+        placing = [patches.Patch("placement", POD.kind, {"spec": self.placement})] if self.placement else []
+        return patches.applied(placing, manifest)
 
     def pod(self, seconds: int, spec: Object) -> Object:
         """Return the pod. The cluster stops it after ``seconds``, in case that its caller is killed."""

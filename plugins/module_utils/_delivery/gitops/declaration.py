@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import EnvironmentLike, Feature, SettingsLike, Variables
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_option_on
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials, values
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.login import unreadable
 
@@ -17,14 +18,9 @@ ARGUMENTS = ("--requeue-dependency=5s", "--concurrent=10", "--feature-gates=Canc
 _LOGINS: tuple[set[str], ...] = ({"username", "password"}, {"bearerToken"}, {"identity", "known_hosts"}, {"identity", "known_hosts", "password"}, set())
 
 
-def is_on(value: object) -> bool:
-    """Read a switch of ``tree`` as Ansible does, for those who get it as the inventory has it."""
-    return str(value).lower() in ("true", "yes", "on", "y", "t", "1")
-
-
 def installs(settings: SettingsLike) -> bool:
     tree = settings.slipway_tree
-    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_on(tree.get("install"))
+    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_option_on(tree.get("install"))
 
 
 def chart(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
@@ -37,7 +33,7 @@ def chart(environment: EnvironmentLike) -> dict[str, dict[str, Any]]:
 
 def is_pulled(settings: SettingsLike, item: Mapping[str, Any]) -> bool:
     """Tell whether a chart of the team becomes a HelmRelease."""
-    return _takes_charts(settings) and not _obstacle(item) and (item.get("pulled") is None or is_on(item["pulled"]))
+    return _takes_charts(settings) and not _obstacle(item) and (item.get("pulled") is None or is_option_on(item["pulled"]))
 
 
 def notes(environment: EnvironmentLike, own: list[Mapping[str, Any]]) -> list[str]:
@@ -57,7 +53,7 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
 
 def _installation(settings: SettingsLike) -> Iterator[str]:
     tree, login = settings.slipway_tree, settings.slipway_tree.get("login_files")
-    for key in (key for key in ("install", "charts") if is_on(tree.get(key))):
+    for key in (key for key in ("install", "charts") if is_option_on(tree.get(key))):
         if tree.get("controller") != "flux" or not tree.get("path"):
             yield f"slipway_tree.{key} is for a Flux that pulls every release: also write controller: flux, and path: <a clone of the repository>"
     if installs(settings):
@@ -71,7 +67,7 @@ def _installation(settings: SettingsLike) -> Iterator[str]:
 
 
 def _pulled_charts(settings: SettingsLike) -> Iterator[str]:
-    for item in (item for item in settings.chart_items if is_on(item.get("pulled"))):
+    for item in (item for item in settings.chart_items if is_option_on(item.get("pulled"))):
         if why := _obstacle(item) or ("" if _takes_charts(settings) else "slipway_tree has neither install: true nor charts: true"):
             yield f"slipway_charts: {item.get('name')} can't be pulled, because {why}: remove its key pulled"
 
@@ -92,7 +88,7 @@ def _source(tree: Mapping[str, Any]) -> Iterator[str]:
 
 def _takes_charts(settings: SettingsLike) -> bool:
     tree = settings.slipway_tree
-    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_on(tree.get("install") if tree.get("charts") is None else tree["charts"])
+    return bool(tree.get("path")) and tree.get("controller") == "flux" and is_option_on(tree.get("install") if tree.get("charts") is None else tree["charts"])
 
 
 def _obstacle(item: Mapping[str, Any]) -> str:

@@ -14,11 +14,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_option_on
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import credentials
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DATA_KINDS, Object
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import account
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.declaration import is_on
 
 _OF_THE_NAMESPACE = ("ExternalSecret", "LimitRange", "Namespace", "ResourceQuota", "Role", "RoleBinding", "SecretStore")
 FIRST = tuple(sorted([*_OF_THE_NAMESPACE, *(kind.kind for kind in account.BEFORE_PODS)]))
@@ -55,7 +55,7 @@ class Puller:
     def of(cls, tree: Mapping[str, Any], environment: str, folder: str, target: str) -> Puller:
         """Read the option ``tree``."""
         given = {each.name: tree[each.name] for each in fields(cls) if tree.get(each.name)}
-        given |= {"repository": credentials.without_login(given.get("repository", "")), "install": is_on(tree.get("install"))}
+        given |= {"repository": credentials.without_login(given.get("repository", "")), "install": is_option_on(tree.get("install"))}
         return cls(**{"controller": "", **given}, environment=environment, folder=folder, target=target)
 
     @property

@@ -25,6 +25,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.promoti
     attest,
     environments,
     named,
+    patched,
     plan,
     prepare,
     running,
@@ -122,7 +123,11 @@ def _provisions(params: Mapping[str, Any]) -> plan.Provisions | None:
     given = params["provisions"]
     if not given:
         return None
-    change = settings.pending(documents.Store.of(params["store"]), given["settings"])
+    store = documents.Store.of(params["store"])
+    change = settings.pending(store, given["settings"])
+    # A server may fill a removed value in again. With all settings applied, that must not count as a pending change.
+    if change:
+        change += patched.results(store.client if store else None, given.get("patched") or ())
     of_settings = Digest.of(canonical(given["settings"]))
     of_services = Digest.of(canonical(without_derived(given["services"])))
     return plan.Provisions("\n".join(change), str(of_settings), str(of_services))

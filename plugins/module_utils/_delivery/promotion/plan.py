@@ -25,6 +25,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest
 
 FORMAT = stored.Format("plan", (lambda value: value,))  # version 1 lacks ``sent``, and keeps its hash
+RESULT_SIGN = "~"
+"""The first character of a line of ``Provisions.change`` that tells the result of a patch. Settings have + and -."""
 _JUDGED = ("verdicts", "approvals", "effects")
 
 
@@ -57,7 +59,8 @@ class State:
 
 @dataclass(frozen=True)
 class Provisions:
-    """Provisioning before the release. ``change``: the lines in which the settings differ from those last applied.
+    """Provisioning before the release. ``change``: the lines in which the settings differ from those last applied,
+    and then those with the results of patches.
 
     Provisioning itself alters that change and the one of the manifests. Two digests stay the same and so identify its goal: that of all wanted
     ``settings``, and that of the ``services``, rendered with stand-ins for everything that roles create.
@@ -66,6 +69,11 @@ class Provisions:
     change: str
     settings: str
     services: str
+
+    @property
+    def changed_settings(self) -> set[str]:
+        """The lines of ``change`` without the results of patches, which follow the objects that roles create."""
+        return {line for line in self.change.splitlines() if not line.startswith(RESULT_SIGN)}
 
 
 @dataclass(frozen=True)
@@ -244,7 +252,7 @@ def _same_goal(planned: Provisions | None, now: Provisions | None) -> bool:
     """Return whether provisioning leads to the planned state, and changes nothing that the plan does not show."""
     if planned is None or now is None:
         return False
-    return replace(now, change=planned.change) == planned and set(now.change.splitlines()) <= set(planned.change.splitlines())
+    return replace(now, change=planned.change) == planned and now.changed_settings <= planned.changed_settings
 
 
 def _of_provisioning(planned: Provisions | None, now: Provisions | None) -> Iterator[str]:
@@ -252,8 +260,10 @@ def _of_provisioning(planned: Provisions | None, now: Provisions | None) -> Iter
         if planned != now:
             yield "the plan includes provisioning: add -e provision=true" if planned else "the plan includes no provisioning: leave out -e provision=true"
         return
-    if (planned.change, planned.settings) != (now.change, now.settings):
+    if (planned.changed_settings, planned.settings) != (now.changed_settings, now.settings):
         yield "the infrastructure would change differently, because its settings were changed or applied"
+    elif planned.change != now.change:
+        yield "the patches would have another result, because the objects of their roles were changed or can't be read"
     if planned.services != now.services:
         yield "the services are described differently"
 

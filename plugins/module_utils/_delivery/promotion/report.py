@@ -21,7 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.acce
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import past, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import plan, sent, summary, waiting
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import RESULT_SIGN, Change, Plan, Saved
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.prepare import Prepared
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.dsse import NOT_TRUSTED
 
@@ -192,9 +192,13 @@ def _provisioning(planned: Plan, whole: bool) -> list[tuple[str, str]]:
     if planned.provisions is None:
         return []
     change = planned.provisions.change.splitlines() or ["with unchanged settings"]
-    # Resources hold the data, and in a first plan all settings are new.
-    ordered = change if whole or len(change) <= _FEW else sorted(change, key=lambda line: not line[2:].startswith("resource "))
+    ordered = change if whole or len(change) <= _FEW else sorted(change, key=_weight)
     return [("" if at else "provisions", line) for at, line in enumerate(_few(ordered, _FEW, whole))]
+
+
+def _weight(line: str) -> tuple[bool, bool]:
+    """Put resources first, since they hold the data, and then results of patches. A first plan has all settings."""
+    return not line[2:].startswith("resource "), not line.startswith(RESULT_SIGN)
 
 
 def _ignored(texts: Sequence[str], saved: Saved, whole: bool) -> list[str]:

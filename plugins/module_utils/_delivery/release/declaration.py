@@ -11,6 +11,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.su
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.variable import check_keys, known
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, EnvironmentLike, Feature, SettingsLike, Variables
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import patch_rules
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
@@ -26,7 +27,8 @@ SETS = {
     "backup": "backup-jobs",
 }
 """The set of objects that the patches of each role change."""
-_ON = ("True", "true", "yes")
+_PARTS = {"secrets": "operator"}
+"""The key of a role's set in the environment's namespaces, if that is not the role's name."""
 _TARGET = {"type": "dict", "options": dict.fromkeys(("kind", "name", "service", "process", "role"), TEXT)}
 
 
@@ -40,6 +42,16 @@ def mistakes(settings: SettingsLike) -> Iterator[str]:
 
 def of_role(settings: SettingsLike, role: str) -> list[dict[str, Any]]:
     return [patch for patch in _patches(settings) if patch["set"] == SETS.get(role)]
+
+
+def sets(environment: EnvironmentLike, namespaces: Mapping[str, str]) -> list[dict[str, Any]]:
+    """Return the sets that have patches, as ``promotion_plan`` takes them."""
+    places, idle_roles = {**namespaces, "eks": "kube-system"}, _idle_roles(environment)
+    patched_sets = []
+    for role, name in SETS.items():
+        if role not in idle_roles and (patches := of_role(environment.settings, role)):
+            patched_sets.append({"name": name, "namespace": places[_PARTS.get(role, role)], "patches": patches})
+    return patched_sets
 
 
 def view(environment: EnvironmentLike) -> dict[str, Any]:
@@ -57,7 +69,7 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
 def _idle_roles(environment: EnvironmentLike) -> list[str]:
     settings, resources = environment.settings, environment.score.get("resources") or {}
     has_objects = {
-        "eks": settings.creates_eks and settings.eks_nodes == "auto" and settings.own["eks_tag_nodes"] in _ON,
+        "eks": settings.creates_eks and settings.eks_nodes == "auto" and is_on(settings.own["eks_tag_nodes"]),
         "ingress": settings.ingress_provider in ("local", "aws"),
         **{kind: bool(resources.get(kind)) for kind in SERVERS},
         "secrets": settings.secrets_provider == "aws",

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings, Value
@@ -97,11 +98,6 @@ def _names(value: object) -> tuple[str, ...]:
     items = value if isinstance(value, list | tuple) else [value or ""]
     names = (name.strip() for item in items for name in str(item).split(","))
     return tuple(filter(None, names))
-
-
-def is_on(value: object) -> bool:
-    """Read a switch as Ansible's filter ``bool`` does."""
-    return str(value).lower() in ("true", "yes", "on", "1")
 
 
 @dataclass(frozen=True)

@@ -11,11 +11,12 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import verification
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import signer as signer_of
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Value
@@ -217,7 +218,9 @@ class Promotion:
         whole = [{"before": "", "after": _yaml.text_of(definitions)}] if goal and not previewed else []
         sent = previewed.get("sent", previewed.get("diff", [{"before": "", "after": json.dumps(definitions)}]))
         save = request.save if self.settings.run.checks else self.settings.plan_file
-        provisions = {"settings": infrastructure, "services": [definitions, goal.get("strategies")]}
+        provisions: dict[str, Any] = {"settings": infrastructure, "services": [definitions, goal.get("strategies")]}
+        environment = self.settings.environment
+        provisions["patched"] = patches.sets(environment, environment.namespaces)
         return {
             "manifests": previewed.get("diff", whole),
             "sent": sent,

@@ -13,11 +13,11 @@ import threading
 from collections.abc import Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady, SlipwayError
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, pods
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import mesh, patches, pods
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.execute import Target
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CONFIG_MAP, NAMESPACE, NETWORK_POLICY, POD, SECRET
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
@@ -224,7 +224,9 @@ def start_idle(
     }
     for pod in idle:
         command = list((busy or {}).get(pod.name, programs.IDLE))
-        cluster.client.create(POD, pod.pod(_IDLE_SECONDS, spec | {"containers": [container | {"command": command}]}))
+        placed = replace(pod, placement=patches.placement(template))
+        containers = [container | {"command": command}]
+        cluster.client.create(POD, placed.pod(_IDLE_SECONDS, spec | {"containers": containers}))
     # Each pod gets its look, so that the second one's failure does not wait for the first.
     if cluster.wait(lambda: min(_has_started(cluster, pod) for pod in idle), START_SECONDS, 0.3) is None:
         names = " and ".join(pod.name for pod in idle)

@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import CRON_JOB, JOB, POD, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kubectl import Kubectl
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.patches import placement_in_set
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import owned
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.dumps.programs import Programs
 from ansible_collections.slipway.platform.plugins.module_utils._data.postgres.psql import Pod
@@ -198,7 +199,9 @@ class Jobs:
         if not (image := results.get("backup", {}).get("image")):
             raise NotFound(f"{self.context.environment} has no image with restic, which {part.name} needs: set slipway_backups, and run `site.yml`", early=True)
         file = Path(results.get("registry", {}).get("pull_secret_file") or "")
-        return Work(name, namespace, part.name, source, task, image, file.read_bytes() if file.is_file() else b"", granted)
+        login = file.read_bytes() if file.is_file() else b""
+        placement = placement_in_set(self.context.params.get("patches"), manifests.SET, _scheduled_name(part))
+        return Work(name, namespace, part.name, source, task, image, login, granted, placement)
 
     def _start(self, work: Work, cron_job: Object | None = None) -> Object:
         self._remove(work.namespace, work.name)

@@ -20,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temp
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.claims import PART, User
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store.access import DNS, Access
 
+SET = "backup-jobs"
 CONTAINER = "backup"
 SECONDS = 12 * 3600
 """The longest time of a Job. restic continues with what an interrupted one has sent."""
@@ -65,6 +66,7 @@ class Work:
     image: str
     pull_secret: bytes = field(default=b"", repr=False)
     access: Access | None = None
+    placement: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def labels(self) -> dict[str, str]:
@@ -73,7 +75,7 @@ class Work:
 
     @property
     def pod(self) -> TemporaryPod:
-        return TemporaryPod(self.name, self.namespace, self.labels, self.pull_secret)
+        return TemporaryPod(self.name, self.namespace, self.labels, self.pull_secret, self.placement)
 
 
 def short(name: str, most: int) -> str:

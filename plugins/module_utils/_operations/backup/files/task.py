@@ -31,12 +31,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.context import context_of
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files import claims
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.kinds import Volume
-from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import short
+from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.files.manifests import SET, short
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.parts import OF_USERS, Part, by_kind, declared
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.settings import NAME, Bucket, Claim, Given
 from ansible_collections.slipway.platform.plugins.module_utils._operations.backup.store import identity
 
-SET = "backup-jobs"
 _ABSENT = f"{NAME}.claims names {{}}, but there is no such claim: correct the name, restore the claim, or call it dispensable in an earlier entry"
 _SHARED_KEY = (
     "the pods that save the volumes in {} get the secret {}, so whoever may read Secrets there can delete all backups: "

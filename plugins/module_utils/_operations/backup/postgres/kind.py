@@ -217,7 +217,9 @@ class Postgres:
 
     def _pods(self, namespace: str) -> pods.Pods:
         access = grant(self._context.store, namespace, server.REPOSITORY, "pgbackrest", read_only=True)
-        return pods.Pods(self._client, self._run, namespace, access, self._context.results["registry"].get("pull_secret_file", ""), self._context.progress)
+        context = self._context
+        login_file, patches = context.results["registry"].get("pull_secret_file", ""), context.params.get("patches")
+        return pods.Pods(self._client, self._run, namespace, access, login_file, context.progress, patches)
 
     def _psql(self, namespace: str, pod: str) -> InPod:
         return InPod(Pod(self._context.kubeconfig, namespace, pod), Login(), self._run, server.SECONDS)

@@ -21,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import NETWORK_POLICY, POD, SECRET, Kind, Object, kind_of
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import NAME
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.patches import Option, placement_in_set
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER, RESTRICTED_POD
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import issue
@@ -29,6 +30,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._operations.backu
 
 COPY = "slipway.platform/copy"
 _OURS, _LISTS = "postgres-copy", "list-"
+_SET = _WORKLOAD = "postgres"
 _UID, _TLS = 5432, "/etc/postgresql-tls"
 _START_SECONDS, _LIST_SECONDS, _LOG_LINES = 300, 900, 200
 
@@ -51,10 +53,11 @@ def name_of(label: str) -> str:
     return f"{_OURS}-{label}"
 
 
-def objects(wish: Wish, namespace: str, access: Access, pull_secret: bytes) -> list[Object]:
-    """Return the pod last, after all that it needs."""
+def objects(wish: Wish, namespace: str, access: Access, pull_secret: bytes, of_roles: Option = None) -> list[Object]:
+    """Return the pod last, after all that it needs. ``of_roles``: patches, which place it like the server."""
     own = {NAME: _OURS, COPY: wish.label}
-    temporary = TemporaryPod(name_of(wish.label), namespace, own, pull_secret)
+    placement = placement_in_set(of_roles, _SET, _WORKLOAD)
+    temporary = TemporaryPod(name_of(wish.label), namespace, own, pull_secret, placement)
     pod = temporary.pod(wish.seconds, access.attach(_spec(wish)))
     pod["metadata"]["annotations"] = dict(wish.annotations)
     tls = [temporary.manifest(SECRET, data={"tls.pem": base64.b64encode(wish.tls).decode()})] if wish.tls else []
@@ -118,6 +121,7 @@ class Pods:
     access: Access
     pull_secret_file: str
     progress: Progress
+    patches: Option = None
 
     def read(self, image: str, exact: bool = False) -> tuple[catalog.Catalog, list[wal.Row]]:
         """Without ``exact``, return no rows."""
@@ -149,7 +153,7 @@ class Pods:
 
     def _start(self, wish: Wish) -> None:
         pull_secret = read_file(Path(self.pull_secret_file), MANIFESTS) if self.pull_secret_file else b""
-        *needed, pod = objects(wish, self.namespace, self.access, pull_secret)
+        *needed, pod = objects(wish, self.namespace, self.access, pull_secret, self.patches)
         self.client.map(lambda each: self.client.apply(kind_of(each), each, force=True), needed)
         live = self.client.create(POD, pod)
         try:

@@ -46,7 +46,8 @@ def postgres_recover(params: dict[str, Any], check_mode: bool, progress: Progres
         return Recovered(not serves)
     store = opened(given, progress)
     access = grant(store.at(params["history"] or store.history), namespace, server.REPOSITORY, "pgbackrest", read_only=True)
-    place = pods.Pods(client, execute.connect(kubeconfig), namespace, access, params["pull_secret_file"], progress)
+    login_file, patches = params["pull_secret_file"], params.get("patches")
+    place = pods.Pods(client, execute.connect(kubeconfig), namespace, access, login_file, progress, patches)
     found = place.read(image)[0]
     plan = found.plan(moments.target(wanted, found.kept("PostgreSQL"), "PostgreSQL"))
     forgotten = _forget_migrations(client, namespace, params.get("namespaces") or ())

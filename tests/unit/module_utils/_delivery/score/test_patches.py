@@ -162,6 +162,24 @@ def test_the_first_check_names_a_wrong_patch(patch, said):
     assert declaration.view(Environment(settings, Results({}))) == {"roles": {"patches": []}, "services": []}
 
 
+def test_the_differences_name_each_changed_value_and_no_other(item):
+    container = {"name": "web", "env": [{"name": "MORE", "value": "1"}], "lifecycle": None}
+    merge = {"spec": {"containers": [container], "nodeSelector": {"pool": "spot"}}}
+    before, after = (pods(render(item, *given))["web"] for given in ((), [{"kind": "Pod", "merge": merge}]))
+    assert list(patches.differences(before, after)) == [
+        ("spec.containers[name=web].env[name=MORE]", None, {"name": "MORE", "value": "1"}),
+        ("spec.containers[name=web].lifecycle", before["spec"]["containers"][0]["lifecycle"], None),
+        ("spec.nodeSelector", None, {"pool": "spot"}),
+    ]
+
+
+@pytest.mark.parametrize("switch", [True, "on", "Yes", 1])
+def test_the_patches_of_nodes_apply_with_each_spelling_of_their_switch(switch):
+    patch = {"target": {"role": "eks", "kind": "NodePool"}, "merge": {"metadata": {"labels": {"team": "pay"}}}}
+    settings = Settings.read({"cluster_provider": "eks", "eks_tag_nodes": switch, "slipway_patches": [patch]}.get)
+    assert len(declaration.view(Environment(settings, Results({})))["roles"]["patches"]) == 1
+
+
 def test_every_process_gets_the_role_and_may_reach_its_agent(item):
     rendered = render({**item, "aws_role": ROLE}, settings={"aws_region": "eu-west-1"})
     for pod in pods(rendered).values():

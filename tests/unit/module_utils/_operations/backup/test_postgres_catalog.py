@@ -117,3 +117,15 @@ def test_a_restored_server_is_restricted_and_no_service_leads_to_it() -> None:
     assert violations(pod["spec"]) == []
     assert pod["metadata"]["labels"][pods.NAME] != "postgres"
     assert pod["spec"]["containers"][0]["command"][-1] == "echo $$(TLS) $$$$"
+
+
+def test_a_restored_server_gets_the_nodes_of_the_server_and_no_other_patch() -> None:
+    placement = {"nodeSelector": {"pool": "data"}, "tolerations": [{"key": "data", "operator": "Exists"}]}
+    volumes = [{"name": "more", "configMap": {"name": "only-beside-the-server"}}]
+    given = [
+        {"set": "postgres", "kind": "Pod", "name": "postgres", "merge": {"spec": placement | {"volumes": volumes}}},
+        {"set": "redis", "kind": "Pod", "merge": {"spec": {"nodeSelector": {"pool": "cache"}}}},
+    ]
+    wish, access = pods.Wish("one", "image", ["true"]), Access([], [], [], [], "", [], "history")
+    (*needed, plain), (*same, placed) = (pods.objects(wish, "drill", access, b"", chosen) for chosen in ([], given))
+    assert (placed["spec"], same) == (plain["spec"] | placement, needed)
