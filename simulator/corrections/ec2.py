@@ -11,6 +11,7 @@ from typing import Any
 
 from moto.core.responses import ActionResult
 from moto.ec2 import utils
+from moto.utilities.utils import get_partition
 
 from simulator.corrections.network import Network
 
@@ -42,6 +43,13 @@ utils.is_filter_matching = _matches_any
 
 
 class Ec2(Network):
+    def describe_regions(self) -> ActionResult:
+        """List the regions that are enabled for the account (EC2 API reference). moto adds those of all partitions."""
+        regions = self.ec2_backend.describe_regions(self._get_param("RegionNames", []))
+        own = [region for region in regions if get_partition(region.name) == self.partition]
+        enabled = [region for region in own if region.opt_in_status != "not-opted-in"]
+        return ActionResult({"Regions": own if self._get_param("AllRegions") else enabled})
+
     def describe_tags(self) -> ActionResult:
         """Translate resource types in filters and answers. moto names some differently, so a search for their tags would find none."""
         filters = {name: [_TYPES.get(value, value) for value in values] for name, values in self._filters_from_querystring().items()}

@@ -273,3 +273,12 @@ def test_the_untagged_parts_of_earlier_backups_stay_ours(prod: Environment, earl
     assert [name for name in names if owns(kinds.BACKUP_REPOSITORY, f"backups/{name}")] == ["used", "empty"]
     assert not prod.aws.client("iam").list_role_tags(RoleName="slipway-prod-backups")["Tags"]
     assert owns(kinds.ROLE, "slipway-prod-backups")
+    iam, names = prod.aws.client("iam"), ("slipway-prod-velero-backups", "slipway-prod-backups-read")
+    for name in names:  # a company's roles for pods, with our names
+        iam.create_role(RoleName=name, AssumeRolePolicyDocument=trust)
+    of_buckets = {"Effect": "Allow", "Action": "s3:*", "Resource": "*"}
+    rights = json.dumps({"Version": "2012-10-17", "Statement": [of_buckets]})
+    iam.put_role_policy(RoleName=names[0], PolicyName="velero", PolicyDocument=rights)
+    policy = iam.create_policy(PolicyName="buckets", PolicyDocument=rights)["Policy"]
+    iam.attach_role_policy(RoleName=names[1], PolicyArn=policy["Arn"])
+    assert [name for name in names if owns(kinds.ROLE, name)] == []

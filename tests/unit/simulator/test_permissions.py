@@ -26,7 +26,7 @@ from simulator.world import ecr_access
 ROLES = "arn:aws:iam::444455556666:role/"
 # Calls of the core that the role may not make. All of _infra/aws/sweep belongs to teardown, too.
 TEARDOWN = {
-    "ec2": "DeleteInternetGateway DeleteVpc DetachInternetGateway",
+    "ec2": "DeleteInternetGateway DeleteVpc DescribeRegions DetachInternetGateway",
     "ecr": "DeletePullThroughCacheRule DeleteRepository",
     "eks": "DeleteCluster",
     "elasticfilesystem": "DeleteFileSystem",

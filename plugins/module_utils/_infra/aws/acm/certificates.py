@@ -5,7 +5,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import chain
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags
@@ -15,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.step
 
 IDENTITY = ("slipway:environment", "slipway:name")
 """Tags that identify the owner of a certificate: several certificates may have the same domain or name."""
+_ATTEMPTS = 2  # a private network may have no way to other regions
 
 
 @dataclass(frozen=True)
@@ -42,6 +44,19 @@ def each_summary(aws: Aws) -> Iterator[dict[str, Any]]:
     # By default ACM lists only RSA keys of 1024 and 2048 bits. botocore's model names all types, including future ones.
     kinds = list(aws.client("acm").meta.service_model.shape_for("KeyAlgorithm").enum)
     yield from aws.each("acm", "list_certificates", "CertificateSummaryList", Includes={"keyTypes": kinds}, PaginationConfig={"PageSize": 1000})
+
+
+def names_elsewhere(aws: Aws) -> set[str]:
+    """Return the names on the certificates in the account's other regions."""
+    enabled = {region["RegionName"] for region in aws.call("ec2", "describe_regions")["Regions"]}
+
+    def listed(region: str) -> list[dict[str, Any]]:
+        return summaries(Aws(replace(aws.access, region=region, attempts=_ATTEMPTS), aws.progress, aws.clock))
+
+    names: set[str] = set()
+    for summary in chain.from_iterable(aws.together(listed, sorted(enabled - {aws.region}))):
+        names.update([summary.get("DomainName", ""), *(summary.get("SubjectAlternativeNameSummaries") or ())])
+    return names
 
 
 def describe(aws: Aws, arn: str) -> dict[str, Any]:

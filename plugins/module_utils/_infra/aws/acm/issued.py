@@ -6,12 +6,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import tags, wait
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
@@ -343,7 +344,8 @@ def remove(aws: Aws, request: Request, found: CertificateMatches, check_mode: bo
             )
     steps = [Step(f"delete certificate {each['CertificateArn']}", "acm", "delete_certificate", {"CertificateArn": each["CertificateArn"]}) for each in details]
     # Delete the records first: only the certificate names them, so an interrupted run still finds them.
-    made = _set_records(aws, request, _unshared(details, found), check_mode, present=False)
+    records = _unneeded(aws, details, found.others) if request.place else ()
+    made = _set_records(aws, request, records, check_mode, present=False)
     if not check_mode:
         take(aws, steps)
     return Result(
@@ -354,9 +356,25 @@ def remove(aws: Aws, request: Request, found: CertificateMatches, check_mode: bo
     )
 
 
-def _unshared(details: list[dict[str, Any]], found: CertificateMatches) -> tuple[Record, ...]:
-    """Return the records that no other certificate of this region needs for its renewal: certificates for one name share them."""
-    kept = {_base(name) for name in found.others}
+def _unneeded(aws: Aws, details: list[dict[str, Any]], others: AbstractSet[str]) -> tuple[Record, ...]:
+    """Return the records that no other certificate needs for its renewal. ``others``: the names on those of the region.
+
+    An account's certificates for one name share a record in all regions (ACM User Guide, "DNS validation").
+    """
+    candidates = _unshared(details, others)
+    if not candidates:
+        return ()
+    try:
+        return _unshared(details, others | certificates.names_elsewhere(aws))
+    except SlipwayError as error:
+        names = ", ".join(record.name for record in candidates)
+        aws.progress(f"the validation records {names} stay, since another region may need them: {error.message}")
+        return ()
+
+
+def _unshared(details: list[dict[str, Any]], others: AbstractSet[str]) -> tuple[Record, ...]:
+    """Return the records that validate none of the other names."""
+    kept = {_base(name) for name in others}
     by_name: dict[str, Record] = {}
     for each in details:
         domains: list[Mapping[str, Any]] = [option for option in each.get("DomainValidationOptions") or () if _base(option["DomainName"]) not in kept]

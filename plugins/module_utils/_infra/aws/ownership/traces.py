@@ -20,6 +20,7 @@ _FIRST_RULE = "versions stay"
 _SAVED_IMAGE = re.compile(r"saved-[0-9a-f]{32}")
 _ROLE_DESCRIPTION = re.compile(r"(Reads the secrets \S+ for the cluster|Add-on amazon-cloudwatch-observability of) \S+")
 _ROLE_OF_BACKUPS = re.compile(r"slipway-.+-backups(-read)?")
+_POLICY_OF_BACKUPS = "store"
 _LOGS_OF_CLUSTER = re.compile(r"/aws/(?:eks|otel/containerinsights|cwagent|containerinsights)/([^/]+)/.+")
 _LOGS_OF_DATABASE = re.compile(r"/aws/rds/instance/([^/]+)/.+")
 
@@ -48,7 +49,15 @@ def role(aws: Aws, resource: Resource) -> bool:
     if _ROLE_DESCRIPTION.fullmatch(details.get("Description", "")):
         return True
     is_for_pods = "pods.eks.amazonaws.com" in str(details.get("AssumeRolePolicyDocument"))
-    return is_for_pods and bool(_ROLE_OF_BACKUPS.fullmatch(resource.name))
+    has_our_name = bool(_ROLE_OF_BACKUPS.fullmatch(resource.name))
+    return is_for_pods and has_our_name and not _has_other_rights(aws, resource.name)
+
+
+def _has_other_rights(aws: Aws, role_name: str) -> bool:
+    """A run that takes a retired role into use again sets our policy before the tags, and may end in between."""
+    inline = aws.listed("iam", "list_role_policies", "PolicyNames", RoleName=role_name)
+    attached = aws.listed("iam", "list_attached_role_policies", "AttachedPolicies", RoleName=role_name)
+    return bool(attached) or any(policy != _POLICY_OF_BACKUPS for policy in inline)
 
 
 def security_group(aws: Aws, resource: Resource) -> bool:

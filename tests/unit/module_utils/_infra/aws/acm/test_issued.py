@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, NotReady
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm.task import ensure, request
 from moto.acm.models import acm_backends
@@ -183,6 +185,24 @@ def test_absent(acm: Account) -> None:
     assert acm.run(**{**SHOP, "tags": {}}, state="absent").actions[-1] == f"delete certificate {other}"
     assert names(acm) == []
     assert not acm.run(**{**SHOP, "tags": {}}, state="absent").changed
+
+
+def test_a_record_stays_for_a_certificate_of_another_region(acm: Account) -> None:
+    """CloudFront takes its certificates from us-east-1."""
+    ours = acm.run(**{**SHOP, "alternative_names": ["api.example.com"]})
+    elsewhere = Aws(replace(acm.aws.access, region="us-east-1"))
+    elsewhere.call("acm", "request_certificate", DomainName="*.shop.example.com", ValidationMethod="DNS")
+    assert acm.run(**SHOP, state="absent").changed
+    [shared] = (record["name"] for record in ours.validation_records if ".shop." in record["name"])
+    assert names(acm) == [f"{shared}."]
+
+
+def test_a_record_stays_if_other_regions_can_not_be_asked(acm: Account) -> None:
+    arn = acm.run(**SHOP).arn
+    acm.fault("error", "ec2", "DescribeRegions", code="UnauthorizedOperation", status=403)
+    assert acm.run(**SHOP, state="absent").actions == (f"delete certificate {arn}",)
+    assert len(names(acm)) == 1
+    assert "stay, since another region may need them" in acm.lines[-1]
 
 
 def test_a_removal_that_was_interrupted_leaves_no_record(acm: Account) -> None:
