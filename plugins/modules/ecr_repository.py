@@ -89,6 +89,14 @@ options:
     description: Whether V(absent) keeps repositories that contain images, instead of failing.
     type: bool
     default: false
+  retired_rules:
+    description:
+      - Descriptions of lifecycle rules that you no longer use.
+      - If one of O(repositories) still has such a rule, the task also removes it from Slipway's other repositories.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
 extends_documentation_fragment:
   - slipway.platform.aws
   - slipway.platform.aws.tags

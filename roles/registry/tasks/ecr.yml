@@ -18,6 +18,8 @@
     keep_images: "{{ not registry_purge }}"
     tags: "{{ registry_tags }}"
     only_own: true
+    # It expires untagged manifests, such as signatures. A rollback may need those of a removed service.
+    retired_rules: ["replaced attestations, and the parts of expired images"]
 
 - name: Return the role's result
   ansible.builtin.set_fact:

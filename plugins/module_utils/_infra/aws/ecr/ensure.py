@@ -13,10 +13,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.aws impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.result import LATER, Converged
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step, take
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import rules
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr import retired, rules
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.options import Repository, Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.read import LiveRepository, read
-from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.rules import Plan
+from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.rules import Plan, lifecycle_step
 
 
 @dataclass(frozen=True)
@@ -31,11 +31,13 @@ def ensure(aws: Aws, request: Request, check_mode: bool) -> Result:
     decide = _present if request.present else _absent
     plans = [decide(aws, wanted, found.get(wanted.name), request) for wanted in request.repositories]
     rule_plans = rules.plans(aws, request)
+    unlisted = retired.plans(aws, request, found.values())
     if not check_mode:
+        aws.together(lambda plan: take(aws, plan.steps), unlisted)
         made = aws.together(lambda plan: _apply(aws, plan), plans)
         aws.together(lambda plan: take(aws, plan.steps), rule_plans)
         found |= {each.name: each for each in made if each}
-    every = (*plans, *rule_plans)
+    every = (*unlisted, *plans, *rule_plans)
     return Result(
         before={plan.name: dict(plan.before) for plan in every},
         after={plan.name: dict(plan.after) for plan in every},
@@ -126,16 +128,9 @@ def _create(wanted: Repository) -> Iterator[Step]:
         parameters["encryptionConfiguration"] = {"encryptionType": wanted.encryption} | ({"kmsKey": wanted.kms_key} if wanted.kms_key else {})
     yield Step(f"create repository {wanted.name}", "ecr", "create_repository", parameters)
     if wanted.lifecycle:
-        yield _lifecycle(wanted)
+        yield lifecycle_step(wanted.name, wanted.lifecycle)
     if wanted.policy:
         yield _policy(wanted)
-
-
-def _lifecycle(wanted: Repository) -> Step:
-    if wanted.lifecycle:
-        parameters = {"repositoryName": wanted.name, "lifecyclePolicyText": documents.text(wanted.lifecycle)}
-        return Step(f"set the lifecycle policy of {wanted.name}", "ecr", "put_lifecycle_policy", parameters)
-    return Step(f"remove the lifecycle policy of {wanted.name}", "ecr", "delete_lifecycle_policy", {"repositoryName": wanted.name})
 
 
 def _policy(wanted: Repository) -> Step:
@@ -155,7 +150,7 @@ def _update(wanted: Repository, found: LiveRepository, before: Mapping[str, Any]
         scanning = {"repositoryName": name, "imageScanningConfiguration": {"scanOnPush": wanted.scan_on_push}}
         yield Step(f"set scanning of {name}", "ecr", "put_image_scanning_configuration", scanning)
     if "lifecycle" in differs:
-        yield _lifecycle(wanted)
+        yield lifecycle_step(wanted.name, wanted.lifecycle)
     if "policy" in differs:
         yield _policy(wanted)
     more, fewer = tags.changes(before["tags"], after["tags"])

@@ -57,6 +57,7 @@ class Request:
     keep_images: bool = False
     owner: Owner = ANYBODY
     kind: Kind = kinds.REPOSITORY
+    retired_rules: tuple[str, ...] = ()
 
 
 def request(params: Mapping[str, Any]) -> Request:
@@ -73,7 +74,16 @@ def request(params: Mapping[str, Any]) -> Request:
     wrong = [each.credential_arn for each in rules if each.credential_arn and ":secret:ecr-pullthroughcache/" not in each.credential_arn]
     if wrong and LATER not in wrong:
         raise InvalidInput(f"pull_through: credential_arn {', '.join(wrong)}: ECR requires a secret whose name begins with ecr-pullthroughcache/")
-    return Request(repositories, rules, params["state"] == "present", params["force"], params["purge_tags"], params["keep_images"], owner)
+    return Request(
+        repositories,
+        rules,
+        present=params["state"] == "present",
+        force=params["force"],
+        purge_tags=params["purge_tags"],
+        keep_images=params["keep_images"],
+        owner=owner,
+        retired_rules=tuple(params.get("retired_rules") or ()),
+    )
 
 
 def _repository(item: Mapping[str, Any], tags: Mapping[str, Any]) -> Repository:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict
+from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import documents
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.connection import Aws
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.steps import Step
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.ecr.options import Request, Rule
@@ -22,6 +23,14 @@ class Plan:
     before: Mapping[str, Any]
     after: Mapping[str, Any]
     steps: tuple[Step, ...] = ()
+
+
+def lifecycle_step(name: str, lifecycle: Mapping[str, Any] | None) -> Step:
+    """Return the step that sets a lifecycle policy, or removes an empty one."""
+    if lifecycle:
+        parameters = {"repositoryName": name, "lifecyclePolicyText": documents.text(lifecycle)}
+        return Step(f"set the lifecycle policy of {name}", "ecr", "put_lifecycle_policy", parameters)
+    return Step(f"remove the lifecycle policy of {name}", "ecr", "delete_lifecycle_policy", {"repositoryName": name})
 
 
 def plans(aws: Aws, request: Request) -> list[Plan]:

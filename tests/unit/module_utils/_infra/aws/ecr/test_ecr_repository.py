@@ -245,3 +245,27 @@ def test_pull_through_rules(ecr: Account) -> None:
     assert not ecr.run(pull_through=RULES, state="absent").changed
     with pytest.raises(InvalidInput, match="ECR requires a secret whose name begins with"):
         ecr.run(pull_through=[{**RULES[1], "credential_arn": "arn:aws:secretsmanager:eu-central-1:123456789012:secret:hub-AbCdEf"}])
+
+
+def test_a_retired_rule_also_leaves_our_unlisted_repositories(ecr: Account) -> None:
+    [untagged] = LIFECYCLE["rules"]
+    builds = {"tagStatus": "tagged", "tagPatternList": ["sha-*"], "countType": "imageCountMoreThan", "countNumber": 9}
+    kept, retired = untagged | {"selection": builds}, untagged | {"rulePriority": 2, "description": "old"}
+    earlier = {"rules": [kept, retired]}
+    ecr.run(repositories=[{"name": name, "lifecycle": earlier} for name in ("listed", "removed")], tags=TAGS)
+    ecr.run(repositories=[{"name": "theirs", "lifecycle": earlier}, {"name": "plain"}])
+    listed = {"name": "listed", "lifecycle": {"rules": [kept]}}
+    task = {"repositories": [listed], "tags": TAGS, "retired_rules": ["old"]}
+
+    def rules(name: str) -> Any:
+        return json.loads(ecr.client("ecr").get_lifecycle_policy(repositoryName=name)["lifecyclePolicyText"])["rules"]
+
+    assert "set the lifecycle policy of removed" in ecr.run(check=True, **task).actions
+    ecr.fault("error", "ecr", "PutLifecyclePolicy", code="InvalidParameterException", status=400)
+    with pytest.raises(InvalidInput):
+        ecr.run(**task)
+    assert ecr.run(**task).changed
+    assert [rules(name) for name in ("listed", "removed", "theirs")] == [[kept], [kept], [kept, retired]]
+    with ecr.counted() as calls:
+        assert not ecr.run(**task).changed
+    assert calls["GetLifecyclePolicy"] == 1
