@@ -39,6 +39,13 @@ def defaults(spec: Spec) -> dict[str, Any]:
     return {name: option.get("default") for name, option in spec.items()}
 
 
+@cache
+def role_default(role: str, variable: str) -> Any:
+    """Return the default of a role's input. It must be a plain value, not a template."""
+    file = ROOT / "roles" / role / "defaults/main.yml"
+    return read_one(file.read_text(encoding="utf-8"), str(file), MANIFESTS)[variable]
+
+
 def page(module: str) -> dict[str, Any]:
     """Return a module's documentation, with the options and attributes of its fragments. Its own come last, and win."""
     code = (ROOT / f"plugins/modules/{module}.py").read_text(encoding="utf-8")  # an import may load Ansible

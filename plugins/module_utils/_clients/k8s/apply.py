@@ -7,6 +7,7 @@ The second apply of the same set costs one list request for each kind and no wri
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
@@ -234,9 +235,7 @@ def _apply_one(client: Client, item: Item, planned: Plan, request: Request) -> O
 def _replace_or_raise(client: Client, item: Item, request: Request, error: InvalidInput) -> Object:
     """Replace an object whose immutable field has changed, if that is allowed. Raise any other error."""
     causes = [cause["message"] for cause in error.facts.get("causes", [])]
-    if _replaceable(item) and any("immutable" in cause for cause in causes):
-        return _replace(client, item, request)
-    if _is_tagged_class(item) and any("forbidden" in cause or "immutable" in cause for cause in causes):
+    if _replaceable(item, causes):
         return _replace(client, item, request)
     now, wanted = _claim_sizes(item.live or {}), _claim_sizes(item.manifest)
     if now and wanted and now != wanted:
@@ -301,15 +300,18 @@ def _with_account(item: Item) -> Item:
     return replace(item, manifest=item.manifest | {"spec": item.manifest["spec"] | {"template": template}})
 
 
-def _replaceable(item: Item) -> bool:
-    """Tell whether an object may be deleted to change an immutable field. The service shop-worker may have become the process worker of shop."""
-    return item.live is not None and (item.key.kind == "Job" or any(map(parts.process_of, (item.live, item.manifest))))
-
-
-def _is_tagged_class(item: Item) -> bool:
-    """The parameters of a StorageClass can't change, but tags do. Its volumes outlive the class."""
-    classes = [manifest for manifest in (item.live, item.manifest) if manifest and manifest["kind"] == "StorageClass"]
-    return len(classes) == 2 and any("tagSpecification_1" in (manifest.get("parameters") or {}) for manifest in classes)
+def _replaceable(item: Item, causes: Sequence[str]) -> bool:
+    """Tell whether the server has refused to change an immutable field of an object that may be deleted for that."""
+    if item.live is None:
+        return False
+    versions = (item.live, item.manifest)
+    is_immutable = any("immutable" in cause for cause in causes)
+    if item.key.kind == "StorageClass":
+        # Its parameters can't change, but the tags among them do. Its volumes outlive the class.
+        has_tags = any("tagSpecification_1" in (version.get("parameters") or {}) for version in versions)
+        return has_tags and (is_immutable or any("forbidden" in cause for cause in causes))
+    # The service shop-worker may have become the process worker of shop.
+    return is_immutable and (item.key.kind == "Job" or any(map(parts.process_of, versions)))
 
 
 def _failed_job(live: Object) -> bool:

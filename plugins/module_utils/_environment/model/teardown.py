@@ -126,7 +126,10 @@ class Teardown:
     @property
     def balancers(self) -> list[str]:
         """DNS names of the load balancers found in AWS."""
-        return [address for look in self.seen.looks for address in look.get("addresses") or ()]
+        addresses: list[str] = []
+        for look in self.seen.looks:
+            addresses += look.get("addresses") or ()
+        return addresses
 
     @property
     def observed_cluster(self) -> dict[str, Any]:

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import table
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented, table
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import (
@@ -105,7 +105,8 @@ def _cluster(environment: Environment) -> dict[str, Any]:
 
 def _estimated_cluster(settings: Settings) -> dict[str, Any]:
     """Return the keys of ``aws_estimate.cluster`` that depend on who owns the cluster and its network."""
-    nat = "none" if settings.own["eks_vpc"] else settings.own["eks_nat"] or "single"
+    own_nat = settings.own["eks_nat"] or documented.role_default("eks", "eks_nat")
+    nat = "none" if settings.own["eks_vpc"] else own_nat
     return {"nat": nat, "shared_as": settings.cluster_environment if settings.shares_cluster else ""}
 
 

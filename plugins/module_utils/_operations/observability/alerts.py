@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.monitori
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.alert import PAGE, TICKET, Rule, alert
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.scrape import Target
+from ansible_collections.slipway.platform.plugins.module_utils._operations.observability.tuning import Tunings, wait_in_words
 
 HEARTBEAT = "DeadMansSwitch"
 
@@ -22,12 +23,15 @@ _POD = "{{ $labels.namespace }}/{{ $labels.pod }}"
 _WAITING = "max_over_time(kube_pod_container_status_waiting_reason"
 
 
-def groups(targets: Iterable[Target]) -> list[dict[str, Any]]:
-    """Create all rules that do not depend on the services. ``targets`` are those that must always exist."""
+def groups(targets: Iterable[Target], tunings: Tunings | None = None) -> list[dict[str, Any]]:
+    """Create all rules that do not depend on the services. ``targets`` are those that must always exist.
+
+    ``tunings`` only give the durations in descriptions; ``tuning.groups`` applies the rest.
+    """
     expected = list(targets)
     named = {
-        "pods": _pods(),
-        "releases": _releases(),
+        "pods": _pods(tunings or {}),
+        "releases": _releases(tunings or {}),
         "jobs": _jobs(),
         "nodes": _nodes(),
         "volumes": _volumes(),
@@ -40,7 +44,8 @@ def groups(targets: Iterable[Target]) -> list[dict[str, Any]]:
     return [{"name": name, "rules": rules} for name, rules in named.items()]
 
 
-def _pods() -> list[Rule]:
+def _pods(tunings: Tunings) -> list[Rule]:
+    pending = wait_in_words(tunings, "PodPending", "15 minutes")
     return [
         alert(
             "ContainerCrashLoop",
@@ -61,13 +66,15 @@ def _pods() -> list[Rule]:
             "PodPending",
             TICKET,
             'kube_pod_status_phase{phase="Pending"} == 1',
-            (f"{_POD} does not start", "It has been waiting for a node, a volume or an image for 15 minutes."),
+            (f"{_POD} does not start", f"It has been waiting for a node, a volume or an image for {pending}."),
             "15m",
         ),
     ]
 
 
-def _releases() -> list[Rule]:
+def _releases(tunings: Tunings) -> list[Rule]:
+    waited = wait_in_words(tunings, "RolloutWaits", "a day")
+    stuck = wait_in_words(tunings, "ReleaseStuck", "10 minutes")
     behind = {
         "deployment": "kube_deployment_status_replicas_updated < kube_deployment_spec_replicas"
         " or kube_deployment_status_replicas_available < kube_deployment_spec_replicas",
@@ -82,7 +89,7 @@ def _releases() -> list[Rule]:
             f"{beside} > 0 and on (namespace, service) {all_names}",
             (
                 "the rollout of {{ $labels.namespace }}/{{ $labels.service }} makes no progress",
-                "For a day, only some of its users have had the new version. Between two runs, nothing watches it.",
+                f"For {waited}, only some of its users have had the new version. Between two runs, nothing watches it.",
             ),
             "1d",
         ),
@@ -93,7 +100,7 @@ def _releases() -> list[Rule]:
                 expr,
                 (
                     f"the {kind} {{{{ $labels.namespace }}}}/{{{{ $labels.{kind} }}}} does not become ready",
-                    "Only {{ $value }} of its pods are new and ready. The release has not progressed for 10 minutes.",
+                    f"Only {{{{ $value }}}} of its pods are new and ready. The release has not progressed for {stuck}.",
                 ),
                 "10m",
             )

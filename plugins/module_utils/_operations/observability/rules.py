@@ -27,8 +27,9 @@ def files(monitored: MonitoredEnvironment, targets: Iterable[Target], own: Mappi
     Services that are not deployed yet have no targets, so only those of the platform must exist. ``metricsql``: whether VictoriaMetrics evaluates them.
     """
     groups = [group for service in monitored.services if (group := objectives.group(service, metricsql))]
+    of_platform = [target for target in targets if target.stage == "provision"]
     found = {
-        "platform.rules.yml": {"groups": alerts.groups(target for target in targets if target.stage == "provision")},
+        "platform.rules.yml": {"groups": alerts.groups(of_platform, monitored.tunings)},
         CERTIFICATES.name: _certificates(),
         **({"objectives.rules.yml": {"groups": groups}} if groups else {}),
         **({"backups.rules.yml": {"groups": [backups.group(monitored.backups)]}} if monitored.backups else {}),

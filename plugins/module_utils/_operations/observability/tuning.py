@@ -66,7 +66,6 @@ LONGEST_ON_AWS = 86_400
 _HEARTBEAT = "DeadMansSwitch"
 _GRADED = "VolumeAlmostFull"
 """Its page and its ticket differ only in threshold and severity. With a single severity, the earlier one will do."""
-_WAITS_IN_WORDS = {"10m": "10 minutes", "15m": "15 minutes", "1d": "a day"}
 
 
 @dataclass(frozen=True)
@@ -115,6 +114,12 @@ def switched_off(tunings: Tunings) -> list[str]:
     return sorted(name for name, tuning in tunings.items() if tuning.is_off)
 
 
+def wait_in_words(tunings: Tunings, name: str, built_in: str) -> str:
+    """Return the duration of an alert for its description."""
+    seconds = tunings.get(name, Tuning()).seconds
+    return built_in if seconds is None else periods.exact(seconds)
+
+
 def without_effect(tunings: Tunings, present: Collection[str]) -> list[str]:
     """Return a warning if an alert that the environment lacks is given a duration or a severity."""
     changed = (name for name, tuning in tunings.items() if tuning.seconds is not None or tuning.severity)
@@ -141,9 +146,4 @@ def _rules(rules: Iterable[Rule], tunings: Tunings) -> list[Rule]:
 
 def _tuned(rule: Rule, tuning: Tuning) -> Rule:
     tuned = {**rule, "labels": {**rule["labels"], "severity": tuning.severity or rule["labels"]["severity"]}}
-    if tuning.seconds is None:
-        return tuned
-    if wait := _WAITS_IN_WORDS.get(rule.get("for", "")):  # some descriptions name it
-        description = rule["annotations"]["description"].replace(wait, periods.exact(tuning.seconds))
-        tuned["annotations"] = {**rule["annotations"], "description": description}
-    return {**tuned, "for": f"{tuning.seconds}s"}
+    return tuned if tuning.seconds is None else {**tuned, "for": f"{tuning.seconds}s"}

@@ -39,4 +39,14 @@ def request(params: Mapping[str, Any]) -> Request:
     owner = Owner.of(params)
     tags = {"Name": name, **owner.tags}
     groups = tuple(sorted(params["security_groups"]))
-    return Request(name, tuple(params["subnets"]), groups, absent, params["keep_data"], tags, params["purge_tags"], params["timeout"], owner)
+    return Request(
+        name,
+        tuple(params["subnets"]),
+        groups,
+        absent=absent,
+        keep_data=params["keep_data"],
+        tags=tags,
+        purge_tags=params["purge_tags"],
+        timeout=params["timeout"],
+        owner=owner,
+    )

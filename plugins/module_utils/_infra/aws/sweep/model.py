@@ -79,14 +79,17 @@ class Left:
     is_foreign: bool = False
 
     def __str__(self) -> str:
-        return f"{self.kind} {self.id}{f' ({self.name})' if self.name and self.name != self.id else ''}"
+        has_own_name = self.name and self.name != self.id
+        return f"{self.kind} {self.id} ({self.name})" if has_own_name else f"{self.kind} {self.id}"
 
     def facts(self) -> dict[str, str]:
         return {"kind": self.kind, "id": self.id, "name": self.name, "state": self.state, "because": self.because}
 
     def is_kept(self, keep: tuple[str, ...]) -> bool:
-        texts = filter(None, (self.kind, self.id, self.name))
-        return self.is_foreign or any(fnmatchcase(text, pattern) for text in texts for pattern in keep)
+        if self.is_foreign:
+            return True
+        texts = [text for text in (self.kind, self.id, self.name) if text]
+        return any(fnmatchcase(text, pattern) for text in texts for pattern in keep)
 
 
 @dataclass(frozen=True)

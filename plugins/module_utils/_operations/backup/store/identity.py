@@ -119,9 +119,13 @@ def _shared(given: Given) -> tuple[str, str]:
 def _roles(aws: Aws, given: Given) -> dict[str, str]:
     """Return the environment's roles for backups, each with the text of its policies."""
     tag, shared = {"Key": _OURS, "Value": given.environment}, _shared(given)
-    named = [each for each in roles.all_roles(aws) if tag in (each.get("Tags") or ()) or each["RoleName"] in shared]
-    own = [role for role in named if _owner(given).owns(aws, roles.as_resource(role))]
-    return {each["RoleName"]: "".join(map(str, each.get("RolePolicyList") or ())) for each in own}
+    policies_by_role = {}
+    for role in roles.all_roles(aws):
+        is_for_backups = tag in (role.get("Tags") or ()) or role["RoleName"] in shared
+        if is_for_backups and _owner(given).owns(aws, roles.as_resource(role)):
+            policies = role.get("RolePolicyList") or ()
+            policies_by_role[role["RoleName"]] = "".join(map(str, policies))
+    return policies_by_role
 
 
 def _role_of_velero(given: Given) -> str:
