@@ -16,17 +16,22 @@ _POLICY = "iam:policyarn"
 
 @dataclass
 class Permissions:
-    """``source``: the files of the statements, for messages. Without ``refuses``, calls pass, so that a single run finds all that is ``missing``."""
+    """``source``: the files of the statements, for messages. Without ``refuses``, calls pass, so that a single run finds all that is ``missing``.
+
+    ``optional``: statements for calls that the product only tries. These are refused, but never ``missing``.
+    """
 
     source: str
     statements: list[dict[str, Any]]
     refuses: bool = True
     missing: list[str] = field(default_factory=list)
+    optional: list[dict[str, Any]] = field(default_factory=list)
 
     def refusal(self, needed: Iterable[Need]) -> str:
         """Return AWS's message with everything that a call lacks; "" if the call may pass."""
-        lacking = [text for each in needed if (text := self.lack(each))]
-        self.missing += [each for each in lacking if each not in self.missing]
+        lacking = {text: need for need in needed if (text := self.lack(need))}
+        required = [text for text, need in lacking.items() if Permissions("", self.optional).lack(need)]
+        self.missing += [text for text in required if text not in self.missing]
         if not (lacking and self.refuses):
             return ""
         return f"The role is not authorized to perform: {', '.join(lacking)} because no identity-based policy in {self.source} allows it"

@@ -14,6 +14,9 @@ from simulator.rehearsal.facts import RehearsalError
 NAME = "slipway-deliver"
 FILES = "inventories/iam/permissions/*.json"
 KEYS = "inventories/iam/*/keys.json"  # the simulator does not compare their aliases
+_OWN_SECRETS = [f"arn:aws:secretsmanager:*:*:secret:{name}" for name in ("slipway/*", "rds!db-*")]
+_TRIED = {"Effect": "Allow", "Action": "secretsmanager:GetSecretValue", "NotResource": _OWN_SECRETS}
+"""The first check tries to read a company's secret, and goes on without it."""
 
 
 def exemption(checkout: Path, playbook: str) -> str:
@@ -26,7 +29,7 @@ def exemption(checkout: Path, playbook: str) -> str:
 def permissions(checkout: Path, refuses: bool = True) -> Permissions:
     """Raises RehearsalError."""
     files = sorted([*checkout.glob(FILES), *checkout.glob(KEYS)])
-    return Permissions(FILES, [each for file in files for each in _statements(file)], refuses)
+    return Permissions(FILES, [each for file in files for each in _statements(file)], refuses, optional=[_TRIED])
 
 
 def _statements(file: Path) -> list[dict[str, Any]]:

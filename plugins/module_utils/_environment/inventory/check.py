@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -15,12 +16,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document im
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema
+from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import files, names, providers, schema, values
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.files import Files, Origin
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Finding, Verdict, Weight, variable_of
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.variables import OF_REMOVAL, OWN, REPLACED_BY, SETTINGS, STRICT, Catalogue
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import PROVIDERS, Settings
 
+_ITEM = re.compile(r"\w+\[(?P<index>[0-9]+)\]")
 _KEEP = f"if the variable is your own, add its name to {OWN}"
 
 
@@ -64,7 +67,7 @@ def check(inventory: Inventory, catalogue: Catalogue, sources: Files, others: Se
     """Return what stops the run, and the warnings. ``others``: the mistakes that other checks found; they get the place of the variable they begin with."""
     run = _Check(inventory, catalogue, sources)
     found = sorted(set(run.findings()), key=lambda each: each.problem)
-    strict = STRICT in inventory.variables and str(inventory.value(STRICT)).lower() in ("true", "yes", "on", "1")
+    strict = STRICT in inventory.variables and is_on(inventory.value(STRICT))
     stops = [each for each in found if each.weight is Weight.ERROR or (strict and each.weight is Weight.DOUBT)]
     wrong = {variable_of(each.problem.path) for each in found if each.weight is Weight.ERROR}
     placed = [run.placed(text) for text in others if variable_of(text) not in wrong and not any(text.endswith(each.problem.message) for each in stops)]
@@ -109,12 +112,16 @@ class _Check:
 
     def placed(self, mistake: str) -> str:
         """Return the mistake of another check with the place of its variable, and without an encrypted value."""
-        name = variable_of(mistake)
+        name, item = variable_of(mistake), _ITEM.match(mistake)
         variable = self.inventory.variables.get(name)
         found = variable and self.sources.variable(name, variable.origin)
         if variable and variable.encrypted:
             mistake = f"{name} is not valid; its value is encrypted, so compare it with the reference of the inventory's variables"
-        return str(Finding(Weight.ERROR, found[0].at_key((name,), mistake))).replace(f" {name}: {name}", f" {name}", 1) if found else mistake
+        if not found:
+            return mistake
+        path = (name, int(item["index"])) if item else (name,)
+        problem = replace(found[0].at_key(path, mistake), path=name)
+        return str(Finding(Weight.ERROR, problem)).replace(f" {name}: {name}", f" {name}", 1)
 
     @cached_property
     def _own(self) -> list[str]:

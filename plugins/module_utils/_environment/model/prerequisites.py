@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import promotion_settings
@@ -19,8 +20,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existi
 
 _OF_SITE = ("build", "provision", "deploy")
 _OF_BUILD = {"registry", "image"}
-_SERVICE_CIDR = "172.20.0.0/16"
-"""The default of the role eks."""
 
 
 @dataclass(frozen=True)
@@ -112,7 +111,8 @@ def _of_network(environment: Environment, value: Value) -> Iterator[Prerequisite
     """The role eks checks a network again that an earlier run has used."""
     settings, vpc = environment.settings, environment.settings.own["eks_vpc"]
     if vpc and "eks" not in environment.results:
-        services = {"eks_service_cidr": value("eks_service_cidr") or _SERVICE_CIDR} if settings.creates_eks else {}
+        cidr = value("eks_service_cidr") or documented.role_default("eks", "eks_service_cidr")
+        services = {"eks_service_cidr": cidr} if settings.creates_eks else {}
         place = {"vpc": vpc, "zones": list(settings.eks_zones), "apart_from": services, "cluster": settings.eks_name}
         yield Prerequisite("eks_vpc", True, place)
     if settings.borrows_eks:
@@ -127,7 +127,7 @@ def _of_services(settings: Settings, roles: set[str]) -> Iterator[Prerequisite]:
             yield Prerequisite("aws_role", True, role)
         for name, reference in access.secrets.items() if "secrets" in roles else ():
             if reference.region in ("", settings.aws_region):
-                secret = {"place": f"{place}.aws_secrets.{name}", "secret": reference.secret}
+                secret = {"place": f"{place}.aws_secrets.{name}", "secret": reference.secret, "key": reference.key}
                 yield Prerequisite("aws_secrets", True, secret)
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from fnmatch import fnmatchcase
 from ipaddress import ip_network
 from typing import Any
@@ -100,9 +101,14 @@ def _listed(value: Any) -> list[Any]:
 
 def secret(aws: Aws, value: Mapping[str, str]) -> Iterator[Finding]:
     try:
-        referenced.describe(aws, value["secret"])
+        arn = referenced.describe(aws, value["secret"]).arn
     except InvalidInput as error:
         yield f"{value['place']}: {error.message}", True
+        return
+    # The message names no entry of the secret, since even those may be secret.
+    if value.get("key") and referenced.lacks_key(aws, arn, value["key"]):
+        advice = "correct key, or leave it out for the whole value"
+        yield f"{value['place']}: the secret is no JSON with the entry {printable(value['key'])}: {advice}", True
 
 
 def database_clients(aws: Aws, value: Mapping[str, Any]) -> Iterator[Finding]:
@@ -110,8 +116,7 @@ def database_clients(aws: Aws, value: Mapping[str, Any]) -> Iterator[Finding]:
     groups, lists = ({client for client in clients if client.startswith(prefix)} for prefix in ("sg-", "pl-"))
     for client in sorted(clients - groups - lists):
         if not _is_limited_network(client):
-            advice = "write a security group, a prefix list or a network such as 10.8.0.0/16, but not all addresses"
-            yield f"postgres_clients has {printable(client)}: {advice}", True
+            yield f"postgres_clients has {printable(client)}: {_advice_for_client(client)}", True
     vpcs = lookup.security_groups(aws, groups) if groups else {}
     known_lists = lookup.prefix_lists(aws, lists) if lists else set()
     for unknown in sorted((groups | lists) - vpcs.keys() - known_lists):
@@ -120,6 +125,14 @@ def database_clients(aws: Aws, value: Mapping[str, Any]) -> Iterator[Finding]:
     for group, vpc_id in sorted(vpcs.items()):
         if value["vpc_id"] not in (None, vpc_id):
             yield f"postgres_clients: {group} is in {vpc_id}, so AWS takes it only with a peering of both VPCs", False
+
+
+def _advice_for_client(text: str) -> str:
+    """An address lacks its prefix length, or has bits beyond it."""
+    with suppress(ValueError):
+        if (network := ip_network(text, strict=False)).prefixlen:
+            return f"that is an address, not a network; write {network}"
+    return "write a security group, a prefix list or a network such as 10.8.0.0/16, but not all addresses"
 
 
 def _is_limited_network(text: str) -> bool:

@@ -65,7 +65,9 @@ def conflicts(environment: EnvironmentLike) -> Iterator[str]:
 
 def mistakes(settings: SettingsLike) -> list[str]:
     read = partial(tuning.read, where=_ALERTS, on_aws=settings.observer == "aws")
-    return refusal(read, settings.own[_ALERTS])
+    given = settings.own[_ALERTS]
+    single_alerts = [{name: value} for name, value in given.items()] if isinstance(given, Mapping) else [given]
+    return [mistake for alert in single_alerts for mistake in refusal(read, alert)]
 
 
 _INPUTS: Mapping[str, Option] = {

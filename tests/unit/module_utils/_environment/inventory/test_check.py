@@ -232,3 +232,17 @@ def test_a_word_that_is_no_choice_gets_no_advice_to_quote_it(tmp_path: Path, wor
     found = of_text(tmp_path, f"slipway_mesh: {word}\n{CONTEXT}")
     [line] = [*found.mistakes, *found.warnings]
     assert f"`{word}` is not one of none, istio" in line
+
+
+PATCHES = """slipway_patches:
+  - target: {kind: Pod}
+    merge: {spec: {containers: [{name: app, env: [{name: TZ, value: UTC}]}], volumes: [{name: a, emptyDir: {}}]}}
+"""
+
+
+def test_the_keys_in_a_patch_are_no_settings_and_a_wrong_patch_has_its_own_line(tmp_path: Path) -> None:
+    assert of_text(tmp_path, PATCHES + CONTEXT, whole=True).warnings == []
+    wrong = "  - {target: {kind: Pod}, merge: {spec: {hostPID: true}}}\n"
+    mistakes = of_text(tmp_path, PATCHES + wrong + CONTEXT, whole=True).mistakes
+    [mistake] = (text for text in mistakes if "slipway_patches" in text)
+    assert mistake.startswith("all.yml:4:5: slipway_patches[1].merge.spec.hostPID")

@@ -15,6 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.teardown import Seen, Teardown
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run import existing
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing import network as networks
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.existing.network import PRIVATE, PUBLIC, Named, Network, Subnet
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
@@ -100,3 +101,12 @@ def test_no_teardown_takes_an_existing_cluster_or_what_its_controllers_made(stat
     teardown = Teardown(environment(eks_cluster="existing"), Seen(status, inside), purge=True)
     assert (teardown.takes_cluster, teardown.clusters, teardown.log_groups, teardown.aliases) == (False, [], [], [])
     assert all(name.endswith(("-company", "-company-agents")) for name in teardown.namespaces)
+
+
+@pytest.mark.parametrize(
+    ("client", "advice"),
+    [("10.8.4.7", "write 10.8.4.7/32"), ("10.8.4.7/24", "write 10.8.4.0/24"), ("0.0.0.0/0", "not all addresses")],
+)
+def test_a_wrong_client_of_the_database_gets_its_correction(client, advice):
+    [(said, is_certain)] = existing.database_clients(None, {"clients": [client], "vpc_id": None})
+    assert (said.endswith(advice), is_certain) == (True, True)
