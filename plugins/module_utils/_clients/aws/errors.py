@@ -42,6 +42,8 @@ _DENIED = {
     "KMSAccessDeniedException",
     "UnauthorizedException",
 }
+_LACKING = re.compile(r"not authorized to perform: ([a-z0-9-]+:\w+)")
+"""A call may need a further action, such as iam:PassRole. Source: IAM User Guide, access denied error messages."""
 _ABSENT = re.compile(r"NoSuch\w+|\w*(\.|^|\w)NotFound(Exception|Fault|Error)?")
 _CONFLICT = re.compile(
     r"[\w.]*(AlreadyExists|AlreadyOwned|InUse|Conflict|Violation|Duplicate)\w*|Invalid\w*State\w*|IncorrectState|OperationNotPermittedException"
@@ -81,7 +83,8 @@ def meaning(error: Exception, what: str, permission: str) -> SlipwayError:
             f"{what}: the credentials {_CREDENTIALS[code]} ({code}); renew them, or choose others with profile or AWS's environment variables", **facts
         )
     if code in _DENIED:
-        return Denied(f"{what}: {code}: {text}; grant the caller {permission}", **facts)
+        named = _LACKING.search(text)
+        return Denied(f"{what}: {code}: {text}; grant the caller {named[1] if named else permission}", **facts)
     if _THROTTLED.fullmatch(code) or _BUSY.fullmatch(code):
         return Unreachable(f"{what}: {code} on every attempt: {text}; run again later, completed steps are kept", **facts)
     if _LIMIT.fullmatch(code):

@@ -93,3 +93,9 @@ def test_errors_of_this_side(error: Exception, kind: type[SlipwayError], says: s
     assert type(found) is kind
     assert says in found.message
     assert "PLANTED" not in found.message
+
+
+def test_the_advice_names_the_action_that_aws_has_refused() -> None:
+    error = of_aws("AccessDeniedException", 403)
+    error.response["Error"]["Message"] = "User: ci is not authorized to perform: iam:PassRole on resource: shop"
+    assert meaning(error, WHAT, PERMISSION).message.endswith("grant the caller iam:PassRole")
