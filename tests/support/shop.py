@@ -40,7 +40,10 @@ _PACKED = {"all": "00000000", "loopback": "0100007F", "pod": "0A0200C0"}
 
 @dataclass(frozen=True)
 class Program:
-    """``status``: 0 hangs. ``until``: it answers 503 for these seconds first. ``pages``: other answers, by path."""
+    """``status``: 0 hangs. ``until``: it answers 503 for these seconds first. ``pages``: other answers, by path.
+
+    ``hosts``: the only names that it accepts, if any.
+    """
 
     status: int = 200
     body: bytes = b"welcome"
@@ -48,6 +51,8 @@ class Program:
     listens: str = "all"
     port: int = 8000
     pages: tuple[tuple[str, int], ...] = ()
+    hosts: tuple[str, ...] = ()
+    log: str = "the last words"
 
 
 class Shop:
@@ -117,7 +122,7 @@ class Shop:
         spec["containers"] = [container | {"volumeMounts": []} for container in spec["containers"]]
         metadata = {"labels": template["metadata"]["labels"], "uid": f"{name}-{len(self.programs)}"}
         self.api.put(path, {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec, "status": status})
-        self.api.logs[f"{path}/log"] = "the last words\n"
+        self.api.logs[f"{path}/log"] = f"{program.log}\n"
 
     # -- the ways to the program
 
@@ -153,6 +158,8 @@ class Shop:
         program = self.running[name]
         if self.now - self.started < program.until:
             return 503, b"starting"
+        if program.hosts and host.partition(":")[0] not in program.hosts:
+            return 403, b"blocked host"
         return dict(program.pages).get(path, program.status), program.body
 
     def at_gateway(self, host, path):

@@ -157,11 +157,13 @@ class Client:
             return False
         return True
 
-    def log(self, namespace: str, pod: str, container: str, *, lines: int = 20, previous: bool = False) -> list[str]:
-        """Return the last log lines of a container; empty if there are none yet."""
+    def log(self, namespace: str, pod: str, container: str, *, lines: int = 20, previous: bool = False, since: str = "") -> list[str]:
+        """Return the last log lines of a container; empty if there are none yet. ``since``: a time in RFC 3339."""
         query = {"tailLines": str(lines)} | ({"previous": "true"} if previous else {})
+        query |= {"sinceTime": since} if since else {}
+        most = max(65536, lines * 2048)  # the server cuts off the end, which tells most
         try:
-            return self.output(namespace, pod, container, 65536, query).decode(errors="replace").splitlines()[-lines:]
+            return self.output(namespace, pod, container, most, query).decode(errors="replace").splitlines()[-lines:]
         except (NotFound, InvalidInput):
             return []
 

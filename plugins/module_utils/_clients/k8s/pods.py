@@ -28,6 +28,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.read
 
 START_SECONDS = 60.0
 """The time that a program gets to start if no startup probe gives it another."""
+OUT_OF_MEMORY = "OOMKilled"
 _KILLED = 128 + 9
 _NO_NODE = 8.0
 _NO_NEW_NODE = 60.0
@@ -110,6 +111,11 @@ def without_ended_helpers(pod: Mapping[str, Any]) -> Mapping[str, Any]:
 def ended_with_its_node(end: Mapping[str, Any]) -> bool:
     """Tell whether a container's state ``terminated`` comes from a restart of its node. Runtime and kubelet then invent the exit codes 255 and 137."""
     return end.get("reason") in ("Unknown", "ContainerStatusUnknown")
+
+
+def killed_for_memory(pod: Object, container: str) -> bool:
+    statuses = [status for status in container_statuses(pod) if status["name"] == container]
+    return any(_last_end(status).get("reason") == OUT_OF_MEMORY for status in statuses)
 
 
 def _scheduling(pod: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
@@ -218,7 +224,7 @@ def _exit_cause(
         sure = "because" if last.get("reason") == "OOMKilled" else "with SIGKILL, most likely because"
         limit = _memory_limit(pod, status["name"])
         text = f"was killed {times(count)}, {sure} it used more memory than its limit{limit}"
-        return Cause((), "OOMKilled", text, "raise resources.limits.memory, or reduce its memory use", grace)
+        return Cause((), OUT_OF_MEMORY, text, "raise resources.limits.memory, or reduce its memory use", grace)
     if killed:
         probe, restarts = "startup" if "startup" in killed["message"] else "liveness", status.get("restartCount", 0)
         text = f"was restarted {times(restarts)} because its {probe} probe failed: {_unhealthy(events) or 'no detail'}"
@@ -255,8 +261,6 @@ def _probes(pod: Object, status: Object, spec: Object, events: Sequence[Object])
     step = "find out why the probe fails: check its path and port, and the dependencies of the service"
     if message.endswith("connection refused") and not spec.get("startupProbe"):
         step += "; a program that starts slowly needs metadata.slipway.startupProbe: {tcpSocket: {port: PORT}}"
-    if message.endswith(("statuscode: 400", "statuscode: 403")):
-        step += "; if the program checks the host, let it accept that of its route, for example by ALLOWED_HOSTS: ${resources.dns.host}"
     yield _of(pod, f"{name.capitalize()}ProbeFailing", text, step, grace, container=status["name"], event=show(failed))
 
 

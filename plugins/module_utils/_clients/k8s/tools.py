@@ -1,8 +1,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Bring BusyBox to a running pod, whose image may have no shell and no other program.
+"""Bring BusyBox to a pod, whose image may have no shell and no other program.
 
-An ephemeral container shares the pod's network, so its connections meet the pod's own policies. Kubernetes keeps its
+A new pod gets a copy from an init container. For a running one, an
+ephemeral container shares the pod's network, so its connections meet the pod's own policies. Kubernetes keeps its
 entry in the pod after it has ended.
 """
 
@@ -23,12 +24,26 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kind
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_spec import RESTRICTED_CONTAINER
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 
+TOOLS = "/.slipway"
 START_SECONDS = 120.0
 """A node may have to pull the image first."""
+_VOLUME = "slipway-tools"
 _LIFE_SECONDS = 900
 _COMMAND_SECONDS = 20.0
 _CONNECT_SECONDS = 3
 _STRATEGIC_MERGE = "application/strategic-merge-patch+json"
+# BusyBox must use its own libraries, and the service's programs must not, so LD_LIBRARY_PATH is no help. A line with #! takes one argument, and the kernel adds
+# the script's path: the script `lib:first` thus runs `ld.so --library-path lib:first`.
+_COPY = f"""set -e
+cd {TOOLS}
+busybox mkdir -p bin lib
+busybox cp $(busybox awk '$6 ~ "^/" {{print $6}}' /proc/self/maps | busybox sort -u) lib
+set -- lib/ld-*
+[ -e "$1" ] || exec lib/busybox --install -s bin
+echo "#!{TOOLS}/$1 --library-path" >lib:first
+for name in $(busybox --list); do echo "#!{TOOLS}/lib:first {TOOLS}/lib/busybox" >"bin/$name"; done
+busybox chmod +x lib:first bin/*
+"""
 # It starts no child: in the service's process namespace, the service's first process would inherit an orphan.
 _WAIT = f"trap 'exit 0' TERM; read -r -t {_LIFE_SECONDS} _"
 # The container's first process is the only one that has its name as an argument of its own.
@@ -147,6 +162,21 @@ class Tools:
                 raise NotReady(f"the container with the tools can't start in {target.pod}: {cause}")
             return "running" in status["state"]
         return False
+
+
+def copied_into(spec: Object, tools: str) -> Object:
+    """Return a pod's specification in which the first container has BusyBox. A synced pod has it already."""
+    if any(each["name"] == _VOLUME for each in spec.get("volumes", ())):
+        return spec
+    (program, *others), mount = spec["containers"], {"name": _VOLUME, "mountPath": TOOLS}
+    shared = {key: program[key] for key in ("resources", "securityContext") if key in program}
+    copy = {"name": _VOLUME, "image": tools, "command": ["busybox", "sh", "-c", _COPY], "terminationMessagePolicy": "FallbackToLogsOnError"}
+    mounts = [*program.get("volumeMounts", ()), mount | {"readOnly": True}]
+    return spec | {
+        "containers": [program | {"volumeMounts": mounts}, *others],
+        "initContainers": [copy | shared | {"volumeMounts": [mount]}, *spec.get("initContainers", ())],
+        "volumes": [*spec.get("volumes", ()), {"name": _VOLUME, "emptyDir": {"sizeLimit": "16Mi"}}],
+    }
 
 
 def connect(cluster: Cluster, source: Target, host: str, port: int) -> socket.socket:

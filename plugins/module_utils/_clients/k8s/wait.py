@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotReady, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import diagnose, openshift, report, writable
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import diagnose, openshift, report
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.causes import Finding
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import BY_NAME, CLAIM, POD, REPLICA_SET, Key, Kind, Object, kind_of
@@ -131,7 +131,7 @@ def _raise_if_failed(client: Client, pending: list[tuple[Target, Verdict]], snap
     definite = [f for f in found if f.grace is not None and now - since[f.id] >= f.grace]
     expired = client.until is not None and now >= client.until
     if pending and (definite or expired):
-        raise _not_ready(client, pending, definite or found, snapshot, expired and not definite)
+        raise _not_ready(client, pending, definite or found, expired and not definite)
 
 
 def _judge(targets: Iterable[Target]) -> list[tuple[Target, Verdict]]:
@@ -194,15 +194,11 @@ def _line(pending: list[tuple[Target, Verdict]], snapshot: PodSnapshot) -> str:
     return " · ".join([*parts[:4], *more, *patience])
 
 
-def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: list[Finding], snapshot: PodSnapshot, expired: bool) -> NotReady:
+def _not_ready(client: Client, pending: list[tuple[Target, Verdict]], findings: list[Finding], expired: bool) -> NotReady:
     worst = report.most_telling(findings)
     logs = client.log(worst.namespace, worst.pod, worst.container, previous=worst.previous) if worst and worst.pod and worst.container else []
     if worst and not logs and worst.pod and worst.container and worst.previous:
         logs = client.log(worst.namespace, worst.pod, worst.container)
-    pods = {(each["metadata"].get("namespace"), each["metadata"]["name"]): each for each in snapshot.pods}
-    pod = pods.get((worst.namespace, worst.pod)) if worst else None
-    if worst and pod and (step := writable.next_step(pod, worst.container, (pod.get("status") or {}).get("message", ""), logs)):
-        worst = replace(worst, next_step=step)
     if worst and worst.reason == openshift.NOT_ADMITTED:
         step = openshift.refusal(client.access, worst.namespace, worst.object.rpartition("/")[2])
         worst = replace(worst, next_step=step or worst.next_step)

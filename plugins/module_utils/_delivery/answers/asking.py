@@ -127,6 +127,7 @@ class _Inquiry:
             return judge.switched_off(self._request)
         try:
             answer = self._repeat()
+            answer = replace(answer, pod=self._last_pod["metadata"]["name"] if self._last_pod else "")
             return self._explained(answer) if answer.bad else answer
         except LeaseLost:
             raise
@@ -173,6 +174,11 @@ class _Inquiry:
     @property
     def _ready(self) -> list[Object]:
         return [pod for pod in self._subject.pods if is_ready(pod)] if self._subject else []
+
+    @property
+    def _last_pod(self) -> Object | None:
+        """The pod that was asked last, or else any."""
+        return self._pod or next(iter(self._subject.pods if self._subject else ()), None)
 
     def _age(self, now: datetime) -> float:
         """Return the seconds since the youngest program has started. A restart gives it no new time."""
@@ -237,12 +243,11 @@ class _Inquiry:
 
     def _explained(self, answer: Answer) -> Answer:
         """Add the cause and the log. If the tools are gone, the silence was theirs, and the error says so."""
-        cluster, pods = self._asker.cluster, self._subject.pods if self._subject else ()
-        pod = self._pod or next(iter(pods), None)
+        cluster, pod = self._asker.cluster, self._last_pod
         if cluster is None or pod is None:
             return answer
         if self._is_exact and self._asker.tools and not answer.status:
-            listening = listeners.read(cluster, self._asker.tools, pod)
+            listening = listeners.read(cluster, self._asker.tools, pod).listening
             if cause := listeners.cause(listening, self._request.port, pod):
                 answer = replace(answer, reason=f"gives no answer: {cause}")
         with suppress(SlipwayError):

@@ -41,7 +41,7 @@ class Answer(Covered):
     """The verdict on a request. ``status``: the service's own; 0 if none is known.
 
     ``down``: the error that users get at the address, whoever causes it. ``log``: the last lines of a failing pod.
-    ``outside``: the status at the address.
+    ``outside``: the status at the address, and ``location`` its redirect. ``pod``: the one that was asked last.
     """
 
     request: Request
@@ -51,6 +51,8 @@ class Answer(Covered):
     down: str = ""
     log: tuple[str, ...] = ()
     outside: int = 0
+    location: str = ""
+    pod: str = ""
 
     @property
     def good(self) -> bool:
@@ -82,7 +84,8 @@ def switched_off(request: Request) -> Answer:
 def of_round(request: Request, seen: Round) -> Answer:
     is_down = seen.address.is_silence or (seen.address.status >= 500 and seen.address.status != request.status)
     answer = _with_pod(request, seen) if seen.pod.status else _without_pod(request, seen)
-    return replace(answer, down=_told(seen.address) if is_down else "", outside=seen.address.status)
+    down = _told(seen.address) if is_down else ""
+    return replace(answer, down=down, outside=seen.address.status, location="" if request.guarded else seen.address.location)
 
 
 def of_rounds(answers: Sequence[Answer]) -> Answer:

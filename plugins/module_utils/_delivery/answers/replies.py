@@ -33,7 +33,7 @@ class Reply:
     """``status`` is 0 without a response, and ``problem`` then says why. ``sent``: False if nobody could be asked.
 
     ``doubtful``: gateways give such a response by themselves. ``has_text``: the body has the expected text.
-    ``of_grpc``: the status stands for what a gRPC server has said.
+    ``of_grpc``: the status stands for what a gRPC server has said. ``location``: the target of a redirect.
     """
 
     status: int = 0
@@ -42,6 +42,7 @@ class Reply:
     doubtful: bool = False
     has_text: bool = True
     of_grpc: bool = False
+    location: str = ""
 
     @property
     def is_silence(self) -> bool:
@@ -136,7 +137,9 @@ def _of_page(response: Response, request: Request) -> Reply:
     is_of_gateway = response.headers.get("server", "").startswith(_NO_ROUTE_SERVERS)
     has_no_route = response.status == 404 and (response.body in _NO_ROUTE_PAGES or is_of_gateway)
     has_text = request.contains in response.body.decode(errors="replace")
-    return Reply(response.status, doubtful=has_no_route or response.status in _OF_GATEWAYS, has_text=has_text)
+    is_doubtful = has_no_route or response.status in _OF_GATEWAYS
+    location = response.headers.get("location", "") if 300 <= response.status < 400 else ""
+    return Reply(response.status, doubtful=is_doubtful, has_text=has_text, location=location)
 
 
 def _of_call(response: Response) -> Reply:

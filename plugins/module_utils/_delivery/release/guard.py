@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -14,23 +14,18 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.findings im
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import POD, Object
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import START_SECONDS
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, listeners, requests
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers import asking, requests
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import GLANCE, THOROUGH, Answers, Asker, Gateway
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.observe import Trial
 
 Baseline = Mapping[str, Sequence[str]]
 """The services that answered before a release, each with its routes that failed even then."""
 
 CAUSE = "NotAnswering"
-_PROBES = {
-    "ReadinessProbeFailing": "readinessProbe",
-    "StartupProbeFailing": "startupProbe",
-    "StartupProbeFailed": "startupProbe",
-    "LivenessProbeFailed": "livenessProbe",
-}
 _NEXT_STEP = (
     f"fix the service; if it needs over {START_SECONDS:.0f} s to start, give it a readinessProbe and a startupProbe; "
     "to ask another path, write `verify: /PATH` in the params of its route"
@@ -97,12 +92,13 @@ class Guard:
         own = {name: wanted.pop(name) for name in list(wanted) if name in changed}
         callers = {name: wanted.pop(name) for name in list(wanted) if name in baseline}
         with self._asker() as asker:
+            trial = self._trial(manifests, asker)
             answers = asker.ask(own, THOROUGH)
-            _refuse_broken(answers, baseline)
+            _refuse_broken(answers, baseline, trial)
             answers |= asker.ask(callers, THOROUGH)
-            _refuse_broken(answers, baseline)
+            _refuse_broken(answers, baseline, trial)
             answers |= replace(asker, tools=None).ask(wanted, GLANCE)
-        return self._heard(answers, changed)
+            return self._heard(answers, changed, trial)
 
     def judge_beside(self, manifests: Sequence[Object], service: str, workload: str, baseline: Baseline) -> None:
         """Ask the pods of a new version that has no users yet. Raise like ``judge``."""
@@ -111,21 +107,22 @@ class Guard:
         inside = [replace(request, https_port=0) for request in self._requests(manifests, [service]).get(service, ())]
         with self._asker() as asker:
             answers = asker.ask({workload: inside}, THOROUGH)
-        _refuse_broken({service: answers[workload]}, baseline)
+            _refuse_broken({service: answers[workload]}, baseline, self._trial(manifests, asker))
 
-    def explained(self, error: SlipwayError) -> SlipwayError:
-        """Add to the error of a failed probe where the program listens, if that is its cause."""
-        kind, name = _PROBES.get(error.facts.get("cause", "")), error.facts.get("pod")
-        if not (self.settings and kind and name):
+    def explained(self, error: SlipwayError, manifests: Sequence[Object]) -> SlipwayError:
+        """Add to the error of a failed pod all that its start shows."""
+        if not error.facts.get("pod"):
             return error
-        with suppress(SlipwayError), self._asker() as asker:
-            assert asker.cluster
-            assert asker.tools
-            pod = asker.cluster.need(POD, self.namespace, name)
-            port = _probed_port(pod, error.facts["container"], kind)
-            if port and (cause := listeners.cause(listeners.read(asker.cluster, asker.tools, pod), port, pod)):
-                return type(error)(f"{error.message}\n  found: {cause}", **error.facts)
-        return error
+        failure = (error.facts["pod"], error.facts["container"], error.facts["cause"])
+        faults: list[str] = []
+        self.client.until = None
+        with suppress(SlipwayError), self._asker() if self.settings else nullcontext() as asker:
+            faults = self._trial(manifests, asker).of_failure(*failure)
+        return type(error)("\n".join([error.message, *faults]), **error.facts) if faults else error
+
+    def _trial(self, manifests: Sequence[Object], asker: Asker | None) -> Trial:
+        """Without an asker, the trial starts nothing in the cluster."""
+        return Trial(asking.cluster_of(self.client), asker.tools if asker else None, self.namespace, manifests)
 
     @contextmanager
     def _asker(self) -> Iterator[Asker]:
@@ -142,7 +139,7 @@ class Guard:
         wanted = {name: requests.of(deployments[name], manifests, port) for name in deployments if name in services}
         return {name: own for name, own in wanted.items() if own}
 
-    def _heard(self, answers: Answers, changed: Collection[str]) -> Heard:
+    def _heard(self, answers: Answers, changed: Collection[str], trial: Trial) -> Heard:
         assert self.settings
         heard = Heard()
         stays = "no earlier version of it answered there" if self.settings.undo else "a rollback is never undone"
@@ -150,28 +147,26 @@ class Guard:
             kept = f"The release stays, because {stays}" if service in changed else "This run has not changed it"
             heard.answers.extend(answer.to_json(service) for answer in own)
             heard.lines.extend(f"{service}: {answer.line}" for answer in own)
+            observer = trial if service in changed else replace(trial, tools=None)
             for answer in own:
+                faults = observer.of_answer(service, answer) if answer.bad or service in changed else []
                 if answer.bad:
                     failure = f"{service} fails: {answer.line}. {kept}; its verification will fail."
-                    heard.warnings.append("\n".join([failure, *_log(answer)]))
+                    heard.warnings.append("\n".join([failure, *_log(answer), *faults]))
+                elif faults:
+                    heard.warnings.append("\n".join([f"{service} answers badly: {answer.request.url}", *faults]))
                 elif answer.verdict is Verdict.UNKNOWN and service in changed and not answer.request.off:
                     self.progress(f"it is unknown whether {service} answers: {answer.line}")
         return heard
 
 
-def _probed_port(pod: Object, container: str, kind: str) -> int:
-    """Return the port of a container's probe; 0 if that runs a command, or names its port."""
-    probes = [own.get(kind) or {} for own in pod["spec"]["containers"] if own["name"] == container]
-    ports = [probe[handler]["port"] for probe in probes for handler in ("httpGet", "tcpSocket") if handler in probe]
-    return next((port for port in ports if isinstance(port, int)), 0)
-
-
-def _refuse_broken(answers: Answers, baseline: Baseline) -> None:
+def _refuse_broken(answers: Answers, baseline: Baseline, trial: Trial) -> None:
     for service in sorted(answers.keys() & baseline.keys()):
         for answer in answers[service]:
             if answer.bad and answer.request.route not in baseline[service]:
                 head = f"{service} answered before this release, but now {answer.line}"
-                lines = [head, f"  cause: {CAUSE}", *_log(answer), f"  next:  {_NEXT_STEP}"]
+                faults = trial.of_answer(service, answer)
+                lines = [head, f"  cause: {CAUSE}", *_log(answer), *faults, f"  next:  {_NEXT_STEP}"]
                 facts = {"service": service, "url": answer.request.url, "log": list(answer.log)}
                 raise NotReady("\n".join(lines), cause=CAUSE, next_step=_NEXT_STEP, **facts)
 

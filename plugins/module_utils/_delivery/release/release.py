@@ -170,7 +170,7 @@ def _serve(
         added = cutover.add(client, applied, progress)
         heard = asked.judge(wanted.manifests, changes, baseline)
     except _FAILURES as error:
-        raise _put_back(client, applied, revision, beside, asked.explained(error), progress) from None
+        raise _put_back(client, applied, revision, beside, asked.explained(error, wanted.manifests), progress) from None
     return _finish(client, wanted, revision, added, heard, progress)
 
 

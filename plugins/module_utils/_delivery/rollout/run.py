@@ -401,7 +401,7 @@ class Rollout:
             self._set(shares, wait=wait)
         except (NotReady, InvalidInput, Conflict, Denied) as error:  # after an outage of the API, the next run goes on instead
             blamed = measure.to_blame(error.facts, self._new, self._state.services)
-            self._reject(blamed, self._asking.explained(error).message, error.facts)
+            self._reject(blamed, self._asking.explained(error, self._new).message, error.facts)
 
     def _end(self) -> None:
         """Leave a single version. The pods beside it stay until the gateway sends them no more requests, also if another run has just changed the route."""

@@ -108,7 +108,7 @@ def container(context: Context, source: Container, config: Configuration) -> Man
         **({"envFrom": config.env_from} if config.env_from else {}),
         **({"env": config.env} if config.env else {}),
         "resources": _amounts(context, source),
-        "securityContext": RESTRICTED_CONTAINER,
+        "securityContext": RESTRICTED_CONTAINER | {"readOnlyRootFilesystem": context.workload.read_only_root},
         "volumeMounts": [*scratch, *config.mounts, *mounted, *aws_access.mounts(context)],
     }
 

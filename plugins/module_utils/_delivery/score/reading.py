@@ -63,6 +63,7 @@ def workload(data: Mapping[str, Any], file: str, folder: Path) -> Workload:
         settle_seconds=ours.get("settleSeconds"),
         metadata=metadata,
         writable={path.rstrip("/"): size for path, size in ours.get("writable", {}).items()},
+        read_only_root=ours.get("readOnlyRootFilesystem", True),
     )
     more = {name: literal(value) for name, value in env_file.read(data, folder).variables.items()} | own_secrets.variables(metadata)
     found = replace(found, containers=tuple(replace(each, variables={**more, **each.variables}) if found.runs_own(each) else each for each in containers))

@@ -293,6 +293,7 @@ SLIPWAY = mapping(
             "additionalProperties": text("a size with its unit, for example 100Mi", pattern=r"^[1-9]\d*(\.\d+)?(K|M|G|T|Ki|Mi|Gi|Ti)$"),
             "x-expected": "a map of folders with their sizes, for example {/app/logs: 100Mi}",
         },
+        "readOnlyRootFilesystem": {"type": "boolean", "x-expected": "true or false without quotes"},
         "sync": {
             "type": "object",
             "additionalProperties": text("a folder of the image, for example /app/src", minLength=1),

@@ -290,7 +290,8 @@ def _writable(document: Document) -> Iterator[Problem]:
     for folder in document.data["metadata"].get("slipway", {}).get("writable", {}):
         path, place = ("metadata", "slipway", "writable", folder), PurePosixPath(folder)
         if folder == "/" or folder.startswith(("//", *(f"{each}/" for each in OF_THE_SYSTEM))) or folder in OF_THE_SYSTEM:
-            yield document.at_key(path, f"{folder} can't be made writable", "name each folder that the program writes to, such as /app/logs")
+            hint = "name each folder that the program writes to, such as /app/logs, or write `readOnlyRootFilesystem: false`"
+            yield document.at_key(path, f"{folder} can't be made writable", hint)
         elif wrong := list(_target(document, path, folder, "/app/logs")):
             yield from wrong
         elif file := next((str(each) for each in (place, *place.parents) if str(each) in files), None):

@@ -77,7 +77,9 @@ def _container(document: Document, path: KeyPath, value: Mapping[str, Any]) -> I
     for key in ("livenessProbe", "readinessProbe"):
         yield from _probe(document, (*path, key), value.get(key, {}))
     name = value["image"].partition(":")[0].removeprefix("docker.io/").removeprefix("library/")
-    if name in _WRITERS and not {"command", "args", "volumes", "files"} & set(value) and "writable" not in document.data["metadata"].get("slipway", {}):
+    ours = document.data["metadata"].get("slipway", {})
+    may_write = "writable" in ours or not ours.get("readOnlyRootFilesystem", True)
+    if name in _WRITERS and not {"command", "args", "volumes", "files"} & set(value) and not may_write:
         hint = "list each folder that it writes to in `metadata.slipway.writable`, or choose an image that runs without root"
         yield document.at_value((*path, "image"), f"{name} writes outside /tmp when it starts, but the file system of a container is read-only", hint)
 

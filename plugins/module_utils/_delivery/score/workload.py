@@ -206,6 +206,7 @@ class Workload:
     settle_seconds: int | None = None
     processes: tuple[Process, ...] = ()
     writable: Mapping[str, str] = field(default_factory=dict)
+    read_only_root: bool = True
     metadata: Mapping[str, Any] = field(default_factory=dict)
     warnings: tuple[Problem, ...] = ()
 

@@ -14,26 +14,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.selectors import selects
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.temporary import TemporaryPod, owned
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import TOOLS, copied_into
 
-TOOLS = "/.slipway"
 SHELL = (f"{TOOLS}/bin/sh", "-c", 'exec "$(command -v bash || command -v sh)"')
 """The command for the image's own shell, or else that of BusyBox."""
 _OWN = "slipway.platform/run"
-_VOLUME = "slipway-tools"
 _ONLY_SERVERS = ("args", "lifecycle", "livenessProbe", "ports", "readinessProbe", "startupProbe")
 
-# BusyBox must use its own libraries, and the service's programs must not, so LD_LIBRARY_PATH is no help. A line with #! takes one argument, and the kernel adds
-# the script's path: the script `lib:first` thus runs `ld.so --library-path lib:first`.
-_COPY = f"""set -e
-cd {TOOLS}
-busybox mkdir -p bin lib
-busybox cp $(busybox awk '$6 ~ "^/" {{print $6}}' /proc/self/maps | busybox sort -u) lib
-set -- lib/ld-*
-[ -e "$1" ] || exec lib/busybox --install -s bin
-echo "#!{TOOLS}/$1 --library-path" >lib:first
-for name in $(busybox --list); do echo "#!{TOOLS}/lib:first {TOOLS}/lib/busybox" >"bin/$name"; done
-busybox chmod +x lib:first bin/*
-"""
 # Only the first process of a container gets SIGTERM. It passes that on, and gives the command the pod's time to end.
 _WAIT = f"""PATH={TOOLS}/bin
 trap 'kill -TERM -1; while sleep 0.1; kill -0 -1; do :; done 2>/dev/null; exit' TERM
@@ -41,25 +28,10 @@ while :; do sleep 3600 & wait; done
 """
 
 
-def with_tools(spec: Object, tools: str) -> Object:
-    """Return a pod's specification in which the first container has BusyBox. A synced pod has it already."""
-    if any(each["name"] == _VOLUME for each in spec.get("volumes", ())):
-        return spec
-    (program, *others), mount = spec["containers"], {"name": _VOLUME, "mountPath": TOOLS}
-    shared = {key: program[key] for key in ("resources", "securityContext") if key in program}
-    copy = {"name": _VOLUME, "image": tools, "command": ["busybox", "sh", "-c", _COPY], "terminationMessagePolicy": "FallbackToLogsOnError"}
-    mounts = [*program.get("volumeMounts", ()), mount | {"readOnly": True}]
-    return spec | {
-        "containers": [program | {"volumeMounts": mounts}, *others],
-        "initContainers": [copy | shared | {"volumeMounts": [mount]}, *spec.get("initContainers", ())],
-        "volumes": [*spec.get("volumes", ()), {"name": _VOLUME, "emptyDir": {"sizeLimit": "16Mi"}}],
-    }
-
-
 def pod(name: str, template: Object, tools: str, seconds: int) -> Object:
     """Return a pod with the program's container of a template. Its component is in no selector of a Service, so it gets no requests."""
     spec = {key: value for key, value in template["spec"].items() if key != "topologySpreadConstraints"}
-    spec = with_tools(spec, tools)
+    spec = copied_into(spec, tools)
     waiting = {key: value for key, value in spec["containers"][0].items() if key not in _ONLY_SERVERS}
     waiting["command"] = [f"{TOOLS}/bin/sh", "-c", _WAIT]
     spec |= {"activeDeadlineSeconds": seconds, "containers": [waiting], "restartPolicy": "Never"}

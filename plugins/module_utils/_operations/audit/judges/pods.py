@@ -58,17 +58,30 @@ def _admission(context: AuditContext, namespace: str) -> Iterator[Fact]:
     examined = (f"the admission of {namespace}", "the manifests of its workloads")
     judged = admission.check(Cluster(client, _no_commands, clock.monotonic, clock.sleep), namespace)[0]
     if judged.verdict in (PASS, FAIL):
-        text, coverage = f"dry run: {judged.reason}", Coverage.of(*examined, without=["exemptions of other users"])
+        text = f"dry run: {judged.reason}{_writable_roots(context, namespace)}"
+        coverage = Coverage.of(*examined, without=["exemptions of other users"])
         yield proven(subject, text, coverage) if judged.verdict == PASS else failed(subject, text, fix)
         return
     level = dig(context.cluster.namespace(namespace), "metadata", "labels").get(ENFORCE)
     if level == "restricted":
         text = f"its label enforces the level restricted; a dry run had no result: {judged.reason}"
+        text += _writable_roots(context, namespace)
         yield configured(subject, text, Coverage.of(*examined, without=["the API server's exemptions"]))
     elif level:
         yield failed(subject, f"its label enforces only the level {level}", fix)
     else:  # the API server may have a default
         yield unknown(subject, f"has no label {ENFORCE}, and a dry run had no result: {judged.reason}", fix)
+
+
+def _writable_roots(context: AuditContext, namespace: str) -> str:
+    """Name the services that have asked for a writable root file system. The level restricted allows it."""
+
+    def is_writable(workload: Workload) -> bool:
+        contexts = [dig(container, "securityContext") for container in workload.containers]
+        return any(security.get("readOnlyRootFilesystem") is False for security in contexts)
+
+    names = [workload.name for workload in context.cluster.workloads(namespace) if workload.ours and is_writable(workload)]
+    return f"; a writable root file system, which that level allows, is set for {', '.join(names)}" if names else ""
 
 
 def _no_commands(*_arguments: object, **_options: object) -> NoReturn:

@@ -18,7 +18,7 @@ from pathlib import Path, PurePosixPath
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import labels, values
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.pod import TOOLS, with_tools
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import TOOLS, copied_into
 
 _VOLUME, _FOLDER = "slipway-sync", "/.slipway-sync"
 _ROOM = 4096 * MIB
@@ -69,7 +69,7 @@ def script(text: str, *arguments: str) -> list[str]:
 def synced(deployment: Object, folders: Collection[str], image: Mapping[str, Sequence[str]], tools: str) -> Object:
     """Return a Deployment of the release, changed for syncing. ``image``: the settings of the service's image."""
     template = deployment["spec"]["template"]
-    spec = with_tools(template["spec"], tools)
+    spec = copied_into(template["spec"], tools)
     (program, *others), (copy, *helpers) = spec["containers"], spec["initContainers"]
     outer = sorted(each for each in set(folders) if not any(str(up) in folders for up in PurePosixPath(each).parents))
     seed = copy | {"name": _VOLUME, "image": program["image"], "command": _literal(script(_SEED, *outer))}

@@ -80,7 +80,7 @@ def test_listeners_are_read_from_both_tables():
    1: 0000000000000000FFFF00000100007F:0050 00000000000000000000000000000000:0000 0A
    2: 00000000000000000000000000000000:1054 00000000000000000000000000000000:0000 0A
 """
-    found = listeners.parse(tables)
+    found = listeners.parse(tables).listening
     assert [(str(one.address), one.port) for one in found] == [
         ("127.0.0.1", 8000),
         ("::1", 3000),

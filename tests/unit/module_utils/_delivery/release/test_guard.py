@@ -42,8 +42,23 @@ def test_each_status_below_500_is_an_answer_and_leaves_the_pods_alone(shop):
         result = go(shop, Program(status, NO_ROUTE))
         assert (verdicts(result), result.warnings) == ([("good", status)], [])
         assert ("ALLOWED_HOSTS" in result.answers[0]["reason"]) == (status == 400)
-    assert {host for _, host, _ in shop.asked} == {f"shop.localhost:{shop.https_port}"}
+    assert {host for place, host, _ in shop.asked if (place, host) != ("pod", "localhost")} == {f"shop.localhost:{shop.https_port}"}
     assert shop.helpers == []
+
+
+def test_a_program_that_refuses_its_host_name_gets_the_lines(shop):
+    (warning,) = go(shop, Program(hosts=("localhost",))).warnings
+    assert "it answers 403 to that name, and 200 to localhost" in warning
+    assert "ALLOWED_HOSTS: ${resources.dns.host}" in warning
+
+
+def test_a_failing_service_gets_all_faults_of_its_start_together(shop):
+    log = "getaddrinfo ENOTFOUND redis\nEROFS: read-only file system, mkdir '/app/uploads'"
+    (warning,) = go(shop, Program(port=3000, log=log), OWN_PROBE).warnings
+    for line in ("targetPort: 3000", "the cluster has no host redis", "may not write to /app/uploads"):
+        assert line in warning
+    assert "not observed in shop: the folders of its image" in warning, "this cluster runs no pods"
+    assert not [path for path in shop.api.objects if "slipway-trial" in path]
 
 
 @pytest.mark.parametrize(

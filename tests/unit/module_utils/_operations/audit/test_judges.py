@@ -205,6 +205,15 @@ def test_missing_rights_neither_invent_nor_hide_a_fault() -> None:
         assert audited(bad)[key].state not in HOLDS, (key, forbidden)
 
 
+def test_a_writable_root_is_named_and_fails_nothing() -> None:
+    api = careful()
+    api.find("Deployment", "web")["metadata"].setdefault("labels", {})["app.kubernetes.io/managed-by"] = "slipway"
+    main(api)["securityContext"]["readOnlyRootFilesystem"] = False
+    answer = audited(api)["pod-security"]
+    assert answer.state is State.PROVEN
+    assert "a writable root file system, which that level allows, is set for web" in answer.facts[0].text
+
+
 def test_without_dry_runs_the_label_counts_as_configured() -> None:
     api = careful()
     api.faults.append(Fault("PATCH", "/pods/", 403, times=100))

@@ -163,7 +163,7 @@ def container(program, log):
             (root / folder).mkdir(exist_ok=True)
         (root / "dev/null").touch()
         isolated = ["unshare", "--map-root-user", "--pid", "--kill-child", "--mount-proc", f"--root={root}"]
-        copy = pod.with_tools({"containers": [{}]}, "")["initContainers"][0]
+        copy = pod.copied_into({"containers": [{}]}, "")["initContainers"][0]
         subprocess.run([*isolated, *copy["command"]], check=True)
         argv = [*isolated, *pods.script(pods.SUPERVISE, *program)]
         with subprocess.Popen(argv, stdout=output, stderr=output) as outer:
