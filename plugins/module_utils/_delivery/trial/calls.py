@@ -54,7 +54,7 @@ _UNKNOWN = re.compile(
     re.IGNORECASE,
 )
 _NAMED = re.compile(
-    r"(?:ENOTFOUND|EAI_AGAIN|lookup|UnknownHostException:|host name|resolve host:?|resolve|server host|connecting to"
+    r"(?:ENOTFOUND|EAI_AGAIN|lookup|UnknownHostException:|host name|resolve host:?|resolve|server host|\d connecting to"
     rf"|upstream|server at) [\"'`]?({_HOST})(?:`?:`?(\d{{1,5}}))?",
     re.IGNORECASE,
 )
