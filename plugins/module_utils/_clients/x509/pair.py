@@ -37,6 +37,8 @@ def read(certificate_file: Path, key_file: Path, now: datetime) -> Pair:
     except (ValueError, TypeError):
         raise InvalidInput(f"key_file: {key_file} must contain a key in PEM without a password") from None
     if key.public_key() != leaf.public_key():
+        if any(key.public_key() == issuer.public_key() for issuer in chain):
+            raise InvalidInput(f"certificate_file: put your own certificate first in {certificate_file}, then its chain")
         cause = f"the key in {key_file} does not belong to the first certificate in {certificate_file}"
         raise InvalidInput(f"key_file: {cause}")
     if leaf.not_valid_after_utc <= now:

@@ -45,7 +45,7 @@ _SLACK_TEXT = (
     "{{ range .Alerts }}"
     f'{{{{ printf "%s: %s" .Status (or .Annotations.summary .Labels.alertname) | {_ESCAPED} }}}}\n'
     f"{{{{ with .Annotations.description }}}}{{{{ . | {_ESCAPED} }}}}\n{{{{ end }}}}"
-    f"{{{{ with .Annotations.runbook }}}}See {{{{ . | {_ESCAPED} }}}}\n{{{{ end }}}}"
+    f"{{{{ with or .Annotations.runbook_url .Annotations.runbook }}}}See {{{{ . | {_ESCAPED} }}}}\n{{{{ end }}}}"
     "{{ end }}"
 )
 # These alerts of the platform say less than another one that fires, too. The label alertgroup keeps apart those of teams with the same names.

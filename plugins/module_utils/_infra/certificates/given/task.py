@@ -11,6 +11,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any, ClassVar
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import input_files
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CERTIFICATES, read_file
@@ -20,9 +21,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.x509 imp
 from ansible_collections.slipway.platform.plugins.module_utils._infra.aws.acm import existing
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 _WHERE = "ingress_certificate_files"
+_LEAST_RSA_BITS = 2048
 _FOR_SERVERS = {ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE}
 
 
@@ -62,8 +65,23 @@ def gateway_certificate_info(params: dict[str, Any], check_mode: bool, progress:
         "serial": f"{leaf.serial_number:x}",
         "sha256": leaf.fingerprint(hashes.SHA256()).hex(),
     }
-    lacks_chain = not given.chain and leaf.issuer != leaf.subject and not files["ca_file"]
-    return Result([facts], [f"{_WHERE}.certificate_file has no chain, which many clients need"] if lacks_chain else [])
+    return Result([facts], list(_doubts(given, files["ca_file"])))
+
+
+def _doubts(given: pair.Pair, ca_file: str | None) -> Iterator[str]:
+    """Other clients may trust other CAs than ``ca_file``, so a gap in the chain only warns."""
+    if not ca_file:
+        if not given.chain and given.leaf.issuer != given.leaf.subject:
+            yield f"{_WHERE}.certificate_file has no chain, which many clients need"
+        return
+    try:
+        trusted = x509.load_pem_x509_certificates(input_files.public(Path(ca_file), f"{_WHERE}.ca_file"))
+    except ValueError:
+        raise InvalidInput(f"{_WHERE}.ca_file: {ca_file} must contain certificates in PEM") from None
+    sent = (given.leaf, *given.chain)
+    if not any(own == root or own.issuer == root.subject for own in sent for root in trusted):
+        advice = "append the intermediate certificates to certificate_file, or name the right CA"
+        yield f"{_WHERE}: the certificate's chain does not reach ca_file, so clients will refuse it: {advice}"
 
 
 def _of_text(file: Path) -> Iterator[str]:
@@ -78,6 +96,12 @@ def _of_use(leaf: x509.Certificate, now: datetime) -> Iterator[str]:
     usages = [extension.value for extension in leaf.extensions if isinstance(extension.value, x509.ExtendedKeyUsage)]
     if usages and _FOR_SERVERS.isdisjoint(usages[0]):
         yield "it is not for servers: get one with the usage serverAuth"
+    key_usages = [extension.value for extension in leaf.extensions if isinstance(extension.value, x509.KeyUsage)]
+    if key_usages and not key_usages[0].digital_signature:  # RFC 8446, 4.4.2.2
+        yield "its key may not sign, which TLS needs: get one with the usage digitalSignature"
+    key = leaf.public_key()
+    if isinstance(key, rsa.RSAPublicKey) and key.key_size < _LEAST_RSA_BITS:
+        yield f"its key has only {key.key_size} bits: get one with at least {_LEAST_RSA_BITS}"
 
 
 def _of_chain(given: pair.Pair, now: datetime) -> Iterator[str]:
