@@ -31,7 +31,7 @@
         services: "{{ slipway_services }}"
         project_dir: "{{ slipway_project_dir }}"
         resources: "{{ slipway_resources | default([]) }}"
-        released: "{{ (release_result | default({})).services | default({}) }}"
+        released: "{{ release_result.services | default({}) }}"
         cluster: "{{ 'embedded' if cluster_provider == 'kind' else 'shared' if cluster_provider == 'existing' or slipway.shares_cluster else 'own' }}"
         database_namespaces: "{{ [slipway.namespaces.postgres] + slipway.server_namespaces }}"
         platform_namespaces: "{{ slipway.namespaces.values() | list + [slipway.namespaces.observability ~ '-agents'] }}"

@@ -51,7 +51,7 @@
         namespace: "{{ slipway_namespace }}"
         domain: "{{ slipway.domain }}"
         resources: "{{ slipway_resources | default([]) }}"
-        released: "{{ (release_result | default({})).services | default({}) }}"
+        released: "{{ release_result.services | default({}) }}"
         warn: false
       register: __checkout
       when: slipway.services != slipway_services

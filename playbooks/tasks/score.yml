@@ -8,9 +8,10 @@
     openshift: "{{ slipway.domain_from }}"
     login_secret: "{{ slipway.login_secret }}"
     resources: "{{ slipway_resources | default([]) }}"
-    released: "{{ (release_result | default({})).services | default({}) }}"
+    released: "{{ release_result.services | default({}) }}"
     gateway: "{{ __slipway_gateway.found | default(omit) }}"
     reserved: "{{ slipway.reserved }}"
+    policy: "{{ lookup('slipway.platform.promotion', 'questions') }}"
     origins: "{{ slipway.origins }}"
     warn: "{{ slipway.run.advises }}"
   register: __slipway_score

@@ -6,6 +6,6 @@
     project_dir: "{{ slipway_project_dir }}"
     namespace: "{{ slipway_namespace }}"
     resources: "{{ slipway_resources | default([]) }}"
-    released: "{{ (release_result | default({})).services | default({}) }}"
+    released: "{{ release_result.services | default({}) }}"
     warn: false
   register: __slipway_score

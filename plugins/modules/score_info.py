@@ -47,6 +47,16 @@ options:
     type: dict
     default: {}
     version_added: 0.1.0
+  policy:
+    description: Give this if a policy guards the release. Open questions in a C(score.yaml) are then a mistake, and otherwise a warning.
+    type: dict
+    version_added: 0.1.0
+    suboptions:
+      kept:
+        description: Names of the services that stay as they run, and so may have questions.
+        type: list
+        elements: str
+        default: []
   reserved:
     description: Names that no service may take, each with a description of its owner.
     type: dict

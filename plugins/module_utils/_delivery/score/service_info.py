@@ -24,6 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
     owners,
     pod,
     processes,
+    questions,
     render,
     rollout,
     routing,
@@ -66,6 +67,7 @@ def gather(
     gateway: Mapping[str, Any] | None = None,
     unwritten: Mapping[Path, str] | None = None,
     reserved: Mapping[str, Mapping[str, str]] | None = None,
+    policy: Mapping[str, Sequence[str]] | None = None,
 ) -> Info:
     """Read and validate every score.yaml. Raise ``InvalidInput`` with the problems of all files.
 
@@ -73,8 +75,12 @@ def gather(
     None means that the inventory is unknown: what only it can answer is left open. ``gateway``: a team's own, as ``gateway_info`` found it.
     ``unwritten``: the text of each score.yaml that does not exist yet.
     ``reserved``: under ``hosts`` and ``secrets``, the owners of the names that no service may take.
+    ``policy``: given if one guards this release. Only the services under ``kept``, which run already, may have questions.
     """
     found, environment = read(items, namespace, domain, project, provided, released, unwritten)
+    if policy:
+        coming = [context.workload for context in found if context.name not in policy["kept"]]
+        questions.refuse({workload.file: questions.read(workload.metadata) for workload in coming})
     resources = _resources(found, namespace, login_secret or "")
     owners.check_hosts(found, (reserved or {}).get("hosts", {}))
     owners.check_secrets(found, resources, (reserved or {}).get("secrets", {}))
@@ -224,6 +230,8 @@ def _unused_items(items: Sequence[Provided], found: Sequence[Context]) -> Iterat
 
 def _warnings(context: Context) -> Iterator[str]:
     workload = context.workload
+    if unanswered := questions.read(workload.metadata):
+        yield questions.warning(workload.file, unanswered)
     if probe := workload.assumed_readiness:
         port = probe.handler["tcpSocket"]["port"]
         better = f"{{httpGet: {{path: /readyz, port: {port}}}}}, or exec with a command"

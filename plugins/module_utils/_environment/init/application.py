@@ -14,20 +14,26 @@ from functools import partial
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import (
     building,
     commands,
     compose,
     connections,
     dockerfile,
+    exposure,
     images,
     interpolation,
     keys,
+    losses,
     mounts,
+    preferred,
     procfile,
+    production,
     recipes,
     service,
     variables,
+    workers,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
@@ -62,7 +68,7 @@ class Choices:
 
 
 def describe(project: Project, choices: Choices) -> list[Draft]:
-    files = list(choices.files) or _compose_files(project)
+    files = list(choices.files) or preferred.compose_files(project)
     if choices.profiles and not files:
         raise InvalidInput(f"{project.folder.root} has no compose file; name one by --file, or leave --profile out")
     found = compose.read(project.folder, files, choices.profiles, project.hidden) if files else compose.Application()
@@ -73,15 +79,21 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     kinds = _kinds(project, found, choices)
+    proxies = [exposure.proxy(project.folder, key, found) for key, kind in kinds.items() if kind == images.PROXY]
     groups = _groups(project, found, kinds, choices, name)
     project.absent = _absent(found, kinds)
     for group in groups:
+        group.serves = group.serves or _is_behind(group, proxies, groups)
         _read_procfile(group, bool(found.services))
         service.prepare(group)
+    exposure.choose(groups, proxies)
     users = Counter(source for group in groups for source in mounts.named(group.main))
     for group in groups:
         _connect(group, len(groups) == 1)
         service.describe(group, found, users)
+        losses.withhold(group.draft)
+        production.describe(group.draft)
+    workers.ask([group.draft for group in groups])
     _share(project, [group.draft for group in groups])
     _share_keys(name, [group.draft for group in groups])
     _notes(project, found, groups, choices)
@@ -93,17 +105,18 @@ def _absent(found: compose.Application, kinds: dict[str, str]) -> dict[str, str]
     return {host: name for name, each in left_out.items() for host in _hosts(name, each)}
 
 
+def _is_behind(group: Group, proxies: Sequence[exposure.Proxy], groups: Sequence[Group]) -> bool:
+    """A proxy that names no service may pass to any."""
+    reached = [other for other in groups if any(proxy.passes_to(other.name, other.main) for proxy in proxies)]
+    return group in reached if reached else bool(proxies)
+
+
 def _read_procfile(group: Group, has_compose: bool) -> None:
     draft = group.draft
     if draft.folder == draft.source.below and draft.source.first("Procfile"):
         path = joined(draft.folder, "Procfile")
         group.procfile = procfile.read(draft.project.folder.text(path), path)
         group.serves = group.serves and ("web" in group.procfile or not group.procfile or has_compose)
-
-
-def _compose_files(project: Project) -> list[str]:
-    """Take the usual files of the folder, or else those of docker/."""
-    return compose.usual(project.folder) or compose.usual(project.folder, "docker")
 
 
 def _learn(project: Project, found: compose.Application) -> None:
@@ -229,8 +242,8 @@ def _groups(
     _check_images(by_image, choices)
     members = [part for each in by_image.values() for part in _apart(project, each)]
     members.sort(key=_order)
-    members = [each for each in members if _is_wanted(project, each, members)]
-    fronts = [found.services[key] for key, kind in kinds.items() if kind == images.PROXY]
+    left_out = [each for each in members if not _is_wanted(project, each, members)]
+    members = [each for each in members if each not in left_out]
     groups: list[Group] = []
     for each in members:
         first = min(each, key=partial(_rank, each))
@@ -238,7 +251,9 @@ def _groups(
         folder = _folder(build, first, list(map(_context, members)), [group.draft.folder for group in groups])
         own = name if len(members) == 1 or folder == "." else label(f"{choices.name}-{first}")
         draft = Draft(project, own, folder, Source(project.folder, build.get("context", "")))
-        groups.append(_group(draft, first, each, choices, fronts))
+        groups.append(_group(draft, first, each, choices))
+    for key, each in [pair for member in left_out for pair in member.items()]:
+        _ask_if_needed(groups[0].draft, key, each)
     return groups or [_whole_folder(project, found, choices, name)]
 
 
@@ -289,6 +304,14 @@ def _is_wanted(project: Project, members: dict[str, Data], all_: list[dict[str, 
     return False
 
 
+def _ask_if_needed(draft: Draft, name: str, left_out: Data) -> None:
+    """Only its command tells a watcher of assets from a worker."""
+    if not re.search(r"watch|\bdev\b|webpack|vite|tailwind|test|lint", f"{name} {left_out.get('command')}"):
+        evidence = f"{place(name)} mounts the source and has no ports, so it is left out as a tool for development"
+        add = Answer("Yes", do="add its command under metadata.slipway.processes")
+        draft.question(Topic.PROCESSES, f"Does production need {name}?", evidence, add, Answer("No"))
+
+
 def _folder(build: Data, name: str, contexts: Sequence[str], taken: Sequence[str]) -> str:
     """Return the folder for score.yaml. Services with one context each take that of their Dockerfile, or a new one."""
     context = build.get("context", "")
@@ -305,7 +328,7 @@ def _rank(members: dict[str, Data], name: str) -> tuple[bool, ...]:
     return (not each.get("ports"), not each.get("expose"), "migrat" in name, name not in _FIRST)
 
 
-def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices, fronts: list[Data]) -> Group:
+def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices) -> Group:
     main, below = members[first], draft.source.below
     if below and not draft.project.folder.is_folder(below):
         raise InvalidInput(f"{place(below)}: the context {unmarked(below)} of {first} is no folder here; correct it")
@@ -314,14 +337,13 @@ def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices,
     if not below:
         draft.container["image"], draft.image = main["image"], dockerfile.Image(main["image"])
     draft.project.peers |= dict.fromkeys(_hosts(first, main), draft)
-    behind = any(first in (front.get("depends_on") or front.get("links") or [first]) for front in fronts)
-    return Group(draft, main, {key: each for key, each in members.items() if key != first}, serves=behind)
+    return Group(draft, main, {key: each for key, each in members.items() if key != first}, name=first)
 
 
 def _whole_folder(project: Project, found: compose.Application, choices: Choices, name: str) -> Group:
     """The application is the folder itself. A compose file, if any, has only its servers."""
     source = Source(project.folder, ".")
-    if not (source.language or choices.dockerfile or source.first("Procfile", *building.NAMES)):
+    if not (source.language or choices.dockerfile or source.first("Procfile", *building.NAMES, *preferred.DOCKERFILES)):
         more = f", or choose a profile of {', '.join(found.inactive)} by --profile" if found.inactive else ""
         raise InvalidInput(
             f"{project.folder.root} has no application that init knows: none in a compose file, no Dockerfile, no "
@@ -338,7 +360,8 @@ def _whole_folder(project: Project, found: compose.Application, choices: Choices
                 "the program gets PostgreSQL",
                 "--skip with that service, for MySQL",
             )
-    build = {"context": ".", **({"dockerfile": choices.dockerfile} if choices.dockerfile else {})}
+    file = choices.dockerfile or source.first(*preferred.DOCKERFILES)
+    build = {"context": ".", **({"dockerfile": file} if file else {})}
     if not found.services:
         addons = re.search(r'"addons"\s*:\s*\[[^\]]*', source.text("app.json"))
         project.servers += connections.needed(draft, addons[0] if addons else "")

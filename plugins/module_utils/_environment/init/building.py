@@ -10,9 +10,10 @@ from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import OF_THE_SYSTEM
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, dockerfile, images, passwords, recipes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, dockerfile, images, passwords, preferred, recipes, scripts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import TARGET_PORT, Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, ignore, secrets
@@ -58,8 +59,19 @@ def _settings(draft: Draft, build: Data, file: str, arguments: dict[str, str]) -
     settings: Data = {"context": "" if context == "." else context, "containerfile": "" if is_usual else inside}
     settings |= {"target": target, "args": arguments, "secrets": _secrets(draft, build)}
     draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
-    if target.lower().startswith("dev"):
-        draft.ask(place(target), f"the stage {target}", "seems to be for development", "build: {target: STAGE}")
+    _ask_about_image(draft, file, target)
+
+
+def _ask_about_image(draft: Draft, file: str, target: str) -> None:
+    """Ask, because the commands of the compose file may fit only the image that it names."""
+    folder, name = draft.project.folder, posixpath.basename(file)
+    is_for_development = re.search(r"(?i)(?<![a-z])(?:dev|development|local|debug)(?![a-z])", f"{name} {target}")
+    better = "" if "prod" in name else folder.first(posixpath.dirname(file) or ".", *preferred.DOCKERFILES)
+    if is_for_development or (better and "prod" not in target):
+        built = f"the stage {target} of {file}" if target else file
+        evidence = f"{built} seems to be for development" + (f", and there is {better}" if better else "")
+        change = Answer("Another one", do="name it as `containerfile` or `target` under metadata.slipway.build")
+        draft.question(Topic.DEBUG, "Which image should run in production?", evidence, change, Answer("This one"))
 
 
 def _secrets(draft: Draft, build: Data) -> list[str]:
@@ -77,7 +89,7 @@ def _secrets(draft: Draft, build: Data) -> list[str]:
 
 def _recipe(draft: Draft, service: Data, web: Sequence[str]) -> str:
     given = _numbers(draft, service.get("ports") or service.get("expose")) or [(commands.port(web), "")]
-    own = 0 if "PORT" in draft.source.reads else draft.source.port
+    own = 0 if "PORT" in draft.source.asks_for else draft.source.port
     return recipes.write(draft, given[0][0] or own or recipes.PORT, bool(web or service.get("command")))
 
 
@@ -164,7 +176,9 @@ def ports(draft: Draft, service: Data, command: Sequence[str], serves: bool) -> 
     variable = {**draft.image.variables, **service.get("environment", {})}.get("PORT") or ""
     is_told = "PORT" in draft.source.reads or "PORT" in " ".join(command)
     said = commands.port(command) or commands.port([f"PORT={variable}"])
-    found = [*published, *exposed] or _unnamed(draft, service, command, said, is_told)
+    labelled = re.findall(r"loadbalancer\.server\.port\W{1,4}([1-9][0-9]{1,3})\b", repr(service.get("labels")))
+    named = [*((int(port), "TCP") for port in labelled), *published, *exposed]
+    found = named or _unnamed(draft, service, command, said)
     draft.listens = sorted(dict.fromkeys(found), key=lambda each: (each[1] != "TCP", each[0] in (22, 443, 8443)))
     draft.routed = draft.routed and any(protocol == "TCP" for _, protocol in found)
     if draft.routed and is_told and not variable:
@@ -172,21 +186,24 @@ def ports(draft: Draft, service: Data, command: Sequence[str], serves: bool) -> 
     _about_ports(draft, published)
 
 
-def _unnamed(draft: Draft, service: Data, command: Sequence[str], said: int, is_told: bool) -> list[tuple[int, str]]:
-    """Return the ports if compose names none. ``said``: that of the command. ``is_told``: the program reads PORT."""
+def _unnamed(draft: Draft, service: Data, command: Sequence[str], said: int) -> list[tuple[int, str]]:
+    """Return the ports if compose names none. ``said``: that of the command."""
     of_image = _numbers(draft, draft.image.ports) if draft.routed or not service.get("command") else []
     if not draft.routed and not of_image:
         return []
     if said or of_image:
         return [(said, "TCP")] if said else of_image
-    known = images.known(draft.image.base).port or commands.usual_port(command)
-    known = known or (recipes.PORT if is_told else draft.source.port)
-    if not known:
-        draft.ask("", "the port", f"no file names it, so {recipes.PORT} is a guess", "targetPort: NUMBER")
-    return [(known or recipes.PORT, "TCP")]
+    if "PORT" in draft.source.asks_for or "PORT" in " ".join(command):
+        return [(recipes.PORT, "TCP")]
+    in_script = commands.port(scripts.reached(draft, command)[-1:])
+    likely = in_script or images.known(draft.image.base).port or commands.usual_port(command) or draft.source.port
+    draft.guess(TARGET_PORT, "the port", f"neither EXPOSE nor the command names it; {likely or recipes.PORT} is likely")
+    return [(likely or recipes.PORT, "TCP")]
 
 
 def _about_ports(draft: Draft, published: Sequence[tuple[int, str]]) -> None:
+    if draft.routed and len(draft.listens) > 1:
+        draft.guess(TARGET_PORT, "the port", f"of several ports, {draft.listens[0][0]} seems to serve the pages")
     for port, _ in [each for each in draft.listens[1:] if each in published]:
         params = f'{{host: "${{resources.dns.host}}", port: {port}, path: /PATH}}'
         line = f"resources.NAME: {{type: route, params: {params}}}"

@@ -67,7 +67,7 @@ def of_line(line: str, where: str) -> list[str]:
     line = line.strip()
     if not _OF_A_SHELL.search(line):
         return split(Word(line.removeprefix("exec "), where))
-    alone = len(_steps(line)) == 1 and not re.search(r"\A(?:\w+=|exec )|[|&]", line)
+    alone = len(steps(line)) == 1 and not re.search(r"\A(?:\w+=|exec )|[|&]", line)
     return [Word(each, where) for each in ("sh", "-c", f"exec {line}" if alone else line)]  # exec: for SIGTERM
 
 
@@ -75,7 +75,7 @@ def is_script(words: Sequence[str]) -> bool:
     return len(words) == 3 and bool(re.fullmatch(r"(?:.*/)?(?:ba|a|da)?sh -[a-z]*c", " ".join(words[:2])))
 
 
-def _steps(line: str) -> list[str]:
+def steps(line: str) -> list[str]:
     """Return the commands of a line that only runs one after the other."""
     found = list(_STEP.finditer(line))
     whole = "".join(each[0] for each in found).split() == line.split() and not _COMPOUND.search(line)
@@ -84,7 +84,7 @@ def _steps(line: str) -> list[str]:
 
 def divided(draft: Draft, words: Sequence[str]) -> list[str]:
     """Take the migration and the steps of a build out of a start command, and return the rest."""
-    *before, last = (_steps(words[2]) if is_script(words) else []) or [""]
+    *before, last = (steps(words[2]) if is_script(words) else []) or [""]
     where = place(words[-1]) if words else ""
     # A migration gets no volumes, so SQLite must be migrated where it runs.
     has_database = any(each["type"] in ("postgres", "mysql") for each in draft.resources.values())
@@ -101,14 +101,33 @@ def divided(draft: Draft, words: Sequence[str]) -> list[str]:
     return _in_the_shell_of(words, rest, where) if moved or building else list(words)
 
 
+def started(draft: Draft) -> tuple[list[str], list[str]]:
+    """Return entry point and arguments of the main container, as the draft and its image give them."""
+    container, image = draft.container, draft.image
+    if "command" in container:
+        return container["command"], container.get("args", [])
+    return list(image.entrypoint), container.get("args") or list(image.command)
+
+
+def as_written(draft: Draft, words: Sequence[str]) -> list[str]:
+    """Return a command of ``started`` for score.yaml. The words that the draft has already stay as they are."""
+    if "command" in draft.container:
+        return list(words)
+    if "args" not in draft.container:
+        return carried(draft, words)
+    entry = draft.image.entrypoint
+    count = len(entry) if tuple(words[: len(entry)]) == entry else 0
+    return [*carried(draft, words[:count]), *words[count:]]
+
+
 def migrate(draft: Draft, words: Sequence[str], where: str) -> None:
     found = {"command": carried(draft, words)}
     if words and draft.ours.setdefault("migrate", found) != found:
         draft.ask(where, "a second migration", "a service has one", "both in migrate: {command: [sh, -c, A && B]}")
 
 
-def _in_the_shell_of(words: Sequence[str], steps: Sequence[str], where: str) -> list[str]:
-    found = of_line(" && ".join(steps), where)
+def _in_the_shell_of(words: Sequence[str], parts: Sequence[str], where: str) -> list[str]:
+    found = of_line(" && ".join(parts), where)
     return [*words[:2], found[2]] if is_script(found) else found
 
 

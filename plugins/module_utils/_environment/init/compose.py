@@ -44,7 +44,7 @@ def usual(folder: Folder, below: str = ".") -> list[str]:
 def read(folder: Folder, files: Sequence[str], profiles: Sequence[str], hidden: Passwords) -> Application:
     reader, base = _Reader(folder, hidden), posixpath.dirname(files[0]) or "."
     values = reader.values(base, ())
-    data = reader.project(files, base, values)
+    data = reader.project(files, base, {"PWD": ".", **values})  # the only variable of the shell that is known
     services: dict[str, Data] = data.get("services", {})
     if not services:
         raise InvalidInput(f"{files[0]} has no services; list them below `services:`, or remove the file")

@@ -17,6 +17,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 Data = dict[str, Any]
 CONTAINER = ("containers", "web")
 SLIPWAY = ("metadata", "slipway")
+ROUTE = {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}}
+TARGET_PORT = ("service", "ports", "http")
 _OURS = ("dns", "web", "env", "login")
 
 
@@ -84,6 +86,7 @@ class Draft:
 
     ``listens``: its ports; the first gets the route. ``published``: those on the developer's machine.
     ``own``: the resource of each secret that people set. ``files``: further ones to write, by path.
+    ``answers``: those that a person gave in the terminal. ``given``: all variables of the image and of the files.
     """
 
     project: Project = field(repr=False)
@@ -93,6 +96,7 @@ class Draft:
     image: Image = field(default_factory=Image)
     container: Data = field(default_factory=lambda: {"image": "."})
     variables: dict[str, str] = field(default_factory=dict)
+    given: dict[str, str] = field(default_factory=dict, repr=False)
     annotations: dict[str, str] = field(default_factory=dict)
     ours: Data = field(default_factory=dict)
     resources: Data = field(default_factory=dict)
@@ -105,6 +109,7 @@ class Draft:
     files: dict[str, str] = field(default_factory=dict)
     questions: list[Question] = field(default_factory=list)
     guesses: list[Guess] = field(default_factory=list)
+    answers: list[Answer] = field(default_factory=list)
     _names: dict[tuple[str, str], str] = field(default_factory=dict)
 
     def note(self, where: str, what: str, why: str, instead: str = "") -> None:
@@ -122,6 +127,9 @@ class Draft:
         """Mark a line of score.yaml, in the file and in the output. A wrong guess must fail loudly; else ask."""
         if all(marked.at != at for marked in self.guesses):
             self.guesses.append(Guess(at, what, why))
+
+    def has(self, *types: str) -> bool:
+        return any(resource["type"] in types for resource in self.resources.values())
 
     def resource(self, wanted: str, declaration: Data) -> str:
         """Declare a resource once, and return its name."""

@@ -10,12 +10,15 @@ from collections import Counter
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import FILE_BYTES
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import OF_THE_SYSTEM
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, passwords, running
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, label
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, passwords, running, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Data, Draft, label, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
 
 _PASSING = re.compile(r"(?:.*/)?(?:[._]?(?:logs?|caches?|te?mp|pids|run)|var/(?:log|cache|run)/.*)")
+_TEMPORARY = re.compile(r"/(?:tmp|run|var/(?:tmp|run|cache|lock))(?:/.*)?")
+"""The folders that a program may not rely on, by the Filesystem Hierarchy Standard."""
 _OF_PACKAGES = re.compile(r"(?:.*/)?(?:node_modules|\.?venv|vendor|bundle|\.next|\.m2|\.gradle|target|site-packages)")
 _OF_DATA = r"[._]?(?:[^/]*[_-])?(?:data|uploads|media|storage)"
 _OF_FRAMEWORKS = {"rails": ("tmp", "log"), "next": (".next/cache",), "laravel/framework": ("storage/logs",)}
@@ -24,11 +27,14 @@ _SIZE = "100Mi"
 
 def writable(draft: Draft, path: str, size: str = "") -> None:
     path = joined(draft.image.workdir, path)
-    is_system = path == "/" or any(f"{path}/".startswith(f"{each}/") for each in (*OF_THE_SYSTEM, "/bindings"))
-    if is_system or MARK.search(path):
+    if _is_of_the_system(path) or MARK.search(path):
         draft.note(place(path) or draft.name, path, "can't be made writable")
     elif (path != "/tmp" or size) and path not in draft.container.get("volumes", {}):
         draft.ours.setdefault("writable", {}).setdefault(path, size or _SIZE)
+
+
+def _is_of_the_system(path: str) -> bool:
+    return path == "/" or any(f"{path}/".startswith(f"{each}/") for each in (*OF_THE_SYSTEM, "/bindings"))
 
 
 def named(service: Data) -> set[str]:
@@ -54,46 +60,67 @@ def of_image(draft: Draft, service: Data) -> None:
     """Add the folders that the Dockerfile, its base or the framework show to be written to."""
     taken = {joined("/", each.get("target", "")) for each in service.get("volumes", [])}
     for path in [each for each in draft.image.volumes if joined("/", each) not in taken]:
-        if _PASSING.fullmatch(joined(path)):
-            writable(draft, path)
+        if _TEMPORARY.fullmatch(joined("/", path)):
+            writable(draft, joined("/", path))
         else:
             _keep(draft, posixpath.basename(joined(path)), joined("/", path), {}, {})
-    for path in sorted(joined(draft.image.workdir, each) for each in _written_to(draft)):
-        if not any(f"{path}/".startswith(f"{each}/") for each in draft.container.get("volumes", {})):
-            _made(draft, path)
+    documented = {joined(draft.image.workdir, path) for path in _documented(draft)}
+    for path in sorted({*documented, *_made(draft)}):
+        mounted = [*draft.container.get("volumes", {}), *draft.ours.get("writable", {})]
+        if any(f"{path}/".startswith(f"{each}/") for each in mounted):
+            continue
+        if path in documented or _TEMPORARY.fullmatch(path):
+            writable(draft, path)
+        else:
+            _unknown_folder(draft, path)
 
 
-def _made(draft: Draft, path: str) -> None:
-    """A writable path ends with its pod, so a folder for data gets a volume."""
-    is_named = re.fullmatch(rf"(?!/(?:tmp|run|dev)/).*/{_OF_DATA}(?:/[^/]+)?", path)
-    if is_named and not _PASSING.fullmatch(path) and path not in images.known(draft.image.base).writable:
-        _keep(draft, posixpath.basename(path), path, {}, {})
+def _unknown_folder(draft: Draft, path: str) -> None:
+    """No name proves that a folder may end with its pod. A refused write is loud, and a volume loses nothing."""
+    hides = any(joined(draft.image.workdir, file).startswith(f"{path}/") for file in draft.source.files)
+    is_data = re.fullmatch(rf".*/{_OF_DATA}", path)
+    if _PASSING.fullmatch(path) or _is_of_the_system(path) or (hides and not is_data):
+        line = f"metadata.slipway.writable: {{{path}: {_SIZE}}} if its files may end with the pod, or else a volume"
+        draft.ask("", path, "is made for the program, but is read-only", line)
     else:
-        writable(draft, path)
+        _keep(draft, posixpath.basename(path), path, {}, {})
+        _mark_volume(draft, path)
 
 
-def _written_to(draft: Draft) -> list[str]:
-    made = " ".join(re.findall(r"\bmkdir ([^&;\n]*)", draft.image.steps)).split()
-    found = [each for each in made if each.startswith("/") and _PASSING.fullmatch(each)]
-    started = {posixpath.basename(word) for word in (*draft.image.entrypoint, *draft.image.command)}
-    for script in [each for each in draft.source.files if posixpath.basename(each) in started]:
-        text = draft.source.text(script)
-        made = " ".join(re.findall(r"(?m)^\s*mkdir ([^&;|#\n]*)", text)).split() if text.startswith("#!") else []
-        found += [each for each in made if re.fullmatch(r"[\w/][\w./-]*", each)]
+def _mark_volume(draft: Draft, path: str) -> None:
+    why = "its files may have to last; if not, list it under metadata.slipway.writable, which allows several pods"
+    draft.guess((*CONTAINER, "volumes", path), f"the volume at {path}", why)
+
+
+def _made(draft: Draft) -> list[str]:
+    """Return the folders that the start makes, and those for logs and caches that the build does."""
+    in_build = " ".join(re.findall(r"\bmkdir ([^&;\n]*)", draft.image.steps)).split()
+    steps = scripts.reached(draft, [*draft.image.entrypoint, *draft.image.command])
+    at_start = " ".join(re.findall(r"(?m)^mkdir ([^&;|#\n]*)", "\n".join(steps))).split()
+    paths = [path for path in in_build if path.startswith("/") and _PASSING.fullmatch(path)]
+    paths += [path for path in at_start if re.fullmatch(r"(?![0-7]+\Z)[\w/][\w./-]*", path)]
+    return [joined(draft.image.workdir, path) for path in paths]
+
+
+def _documented(draft: Draft) -> list[str]:
+    """Return the folders in which the base image or the framework keeps only temporary files."""
     base = images.known(draft.image.base)
-    found += base.writable if base.kind != images.BASE or "apache" in draft.image.base else ()
+    paths = list(base.writable if base.kind != images.BASE or "apache" in draft.image.base else ())
     if base.kind != images.PROXY:
-        for name, paths in _OF_FRAMEWORKS.items():
-            found += paths if draft.source.needs(f"{name}(?=[\"'])") else ()
-    return found
+        for name, folders in _OF_FRAMEWORKS.items():
+            paths += folders if draft.source.needs(f"{name}(?=[\"'])") else ()
+    return paths
 
 
 def check_sqlite(draft: Draft) -> None:
     stores = any(each["type"] in ("postgres", "mysql", "volume") for each in draft.resources.values())
     named = "sqlite" in repr([draft.variables, draft.image.variables]).lower() + draft.source.packages
     if not stores and (named or draft.source.file_with(r"[\"'/.]sqlite|import sqlite3")):
-        line = 'volumes: {/data: {source: "${resources.data}"}} and resources.data: {type: volume}'
-        draft.ask("", "SQLite", "needs a volume for its file, if the program uses it", line)
+        volume = lines((*CONTAINER, "volumes", "/data"), {"source": "${resources.data}"})
+        volume["resources"] = {"data": {"type": "volume"}}
+        keep = Answer("Yes", volume, "let the program keep its file in /data")
+        evidence = "the source or its settings name SQLite, and the service has neither a volume nor a database"
+        draft.question(Topic.DATA, "Does the program keep its data in SQLite?", evidence, keep, Answer("No"))
 
 
 def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
@@ -117,13 +144,15 @@ def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
         )
     elif item["type"] == "bind" and draft.project.folder.is_file(source) and not _is_copied(draft, source, target):
         _config(draft, item, {"file": source})
-    elif item["type"] == "tmpfs" or _PASSING.fullmatch(target):
+    elif item["type"] == "tmpfs" or _TEMPORARY.fullmatch(target):
         writable(draft, target, running.size(item.get("tmpfs", {}).get("size")))
     elif item["type"] == "bind" and not _is_data(draft, source, item):
         _folder_of_project(draft, source, target, where)
     else:
         name = posixpath.basename(source or target)
         _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
+        if item["type"] == "bind" or _PASSING.fullmatch(target):
+            _mark_volume(draft, target)
 
 
 def _folder_of_project(draft: Draft, source: str, target: str, where: str) -> None:

@@ -7,8 +7,9 @@ from __future__ import annotations
 import os
 import re
 import stat
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import files
@@ -16,10 +17,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document.do
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import refuse
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs, service_info
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Guess, Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
 
@@ -29,7 +31,8 @@ class Plan:
     """``new``: texts by path, in the order in which to write them. ``kept``: files that exist.
 
     ``edit``: the inventory's file and its new text. ``by_hand``: the items that could not be added to it.
-    ``secrets``: service and name of each that people must set.
+    ``secrets``: service and name of each that people must set. ``public``: the services with a route.
+    ``questions``, ``guesses``: each with its service.
     """
 
     new: dict[Path, str]
@@ -39,9 +42,16 @@ class Plan:
     by_hand: list[Data]
     secrets: list[tuple[str, str]]
     notes: list[Note]
+    public: list[str]
+    questions: list[tuple[str, Question]]
+    guesses: list[tuple[str, Guess]]
 
 
-def make(project_dir: Path, environment: Path | None, named: Path, choices: Choices) -> Plan:
+Ask = Callable[[str, Question], Answer | None]
+"""Puts the question about a service to a person, who may leave it open."""
+
+
+def make(project_dir: Path, environment: Path | None, named: Path, choices: Choices, ask: Ask | None = None) -> Plan:
     """Raise ``InvalidInput`` if anything is wrong. ``environment``: the inventory that gets the services."""
     if not os.path.isdir(named):  # noqa: PTH112 - also takes a name that is too long
         raise InvalidInput(f"{named} is no folder; name the one with the compose file, Dockerfile, Procfile or source")
@@ -49,9 +59,38 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
         raise InvalidInput(f"--name takes 2 to 30 of a-z, 0-9 and -, and a letter first, such as {label(choices.name)}")
     project = Project(Folder(named.resolve()))
     try:
-        return _plan(project_dir, environment, project, application.describe(project, choices))
+        drafts = application.describe(project, choices)
+        for draft in drafts:
+            _hide_passwords(draft)
+        planned = _plan(project_dir, environment, project, drafts)
+        if not ask or not planned.questions:  # nobody answers for a result that is refused
+            return planned
+        for draft in drafts:
+            if not project.folder.has(joined(draft.folder, FILE_NAME)):
+                _answer(draft, ask)
+        return _plan(project_dir, environment, project, drafts)
     except InvalidInput as error:
         raise InvalidInput(_public(project, error.message)) from None
+
+
+def _hide_passwords(draft: Draft) -> None:
+    public = partial(_public, draft.project)
+    draft.questions = [replace(asked, text=public(asked.text), evidence=public(asked.evidence)) for asked in draft.questions]
+    draft.guesses = [replace(guess, what=public(guess.what), why=public(guess.why)) for guess in draft.guesses]
+
+
+def _answer(draft: Draft, ask: Ask) -> None:
+    """An answer with work left to do keeps its question open, and becomes its only one."""
+    unanswered = []
+    for question in draft.questions:
+        answer = ask(draft.name, question)
+        if answer is None:
+            unanswered.append(question)
+            continue
+        draft.answers.append(answer)
+        if answer.do:
+            unanswered.append(replace(question, answers=(replace(answer, lines={}),)))
+    draft.questions = unanswered
 
 
 def _plan(project_dir: Path, environment: Path | None, project: Project, drafts: Sequence[Draft]) -> Plan:
@@ -72,6 +111,9 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         [] if text else missing,
         _secrets(same),
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
+        [draft.name for draft in same if "dns" in score_text.data(draft).get("resources", {})],
+        [(draft.name, question) for draft in same for question in draft.questions],
+        [(draft.name, guess) for draft in same for guess in draft.guesses],
     )
 
 

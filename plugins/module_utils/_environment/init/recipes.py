@@ -15,7 +15,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, TARGET_PORT, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
@@ -88,10 +88,10 @@ def write(draft: Draft, port: int, has_command: bool) -> str:
             "init can't tell how it starts",
             'CMD ["PROGRAM", "ARGUMENT"] in the Containerfile',
         )
-    is_told = "PORT" in draft.source.reads or draft.source.port or draft.source.needs("spring.boot|gunicorn")
+    is_told = "PORT" in draft.source.asks_for or draft.source.needs("spring.boot|gunicorn")
     is_told = is_told or recipe.start in _SERVERS.values()
     if not (is_told or recipe.serves or has_command or commands.port(recipe.start)):
-        draft.note(draft.name, "the port", f"no file names it, so {port} is a guess", "let the program listen at $PORT")
+        draft.guess(TARGET_PORT, "the port", f"no command names it; the program must listen at $PORT, which is {port}")
     if not draft.source.first(".containerignore", ".dockerignore"):
         draft.files[joined(draft.folder, ".containerignore")] = _IGNORED
     text = draft.files[joined(draft.folder, "Containerfile")] = "\n".join(lines) + "\n"
@@ -144,7 +144,7 @@ def _python(draft: Draft, port: int) -> _Recipe:
 
 
 def _python_start(source: Source, port: int) -> list[str]:
-    made = re.compile(r"(?m)^(\w+)(?:: \w+)? = (?:\w+\.)?(get_wsgi_application|Flask|create_app|FastAPI|Starlette)\(")
+    made = re.compile(r"(?m)^(\w+)(?:: ?\w+)? ?= ?(?:\w+\.)?(get_wsgi_application|Flask|create_app|FastAPI|Starlette)\(")
     found = [(name, each) for name, text in source.code.items() if name.endswith(".py") and (each := made.search(text))]
     for name, each in found[:1]:
         file = name.removeprefix("src/").removesuffix(".py").removesuffix("/__init__")
@@ -202,6 +202,8 @@ def _node(draft: Draft, _port: int) -> _Recipe:
     ]
     lines += [f"RUN {tool} run build"] if "build" in own else []
     if "build" in own and (site := _site(draft, own)):
+        why = f"the build seems to make a static site in {site}, so the Containerfile starts nginx and no program"
+        draft.guess((*CONTAINER, "image"), "the image", why)
         return _nginx([f"FROM {base} AS build", *lines, ""], f"COPY --from=build /app/{site}")
     lines = [f"FROM {base}", *lines, "ENV NODE_ENV=production PATH=/app/node_modules/.bin:$PATH"]
     return _Recipe(lines, _node_start(draft, own))

@@ -10,7 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import visible
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import merged
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import ROUTE, SLIPWAY, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import unmarked
 
 _PLAIN = re.compile(
@@ -33,7 +34,8 @@ _OPEN = (
     "volumes",
 )
 _WIDTH = 100
-_HOW_TO_ANSWER = "Follow one answer of each question, then remove the question. Until then, no policy admits this."
+_QUESTIONS = (*SLIPWAY, "questions")
+_HOW_TO_ANSWER = "Follow one answer of each question, then remove it. An environment with a policy takes none."
 
 
 def secrets(draft: Draft) -> list[str]:
@@ -47,7 +49,9 @@ def secrets(draft: Draft) -> list[str]:
 def to_set(draft: Draft) -> list[str]:
     """Return the names by which people set the secrets."""
     listed = secrets(draft)
-    return [name if name in listed else resource for name, resource in draft.own.items()]
+    own = [name if name in listed else resource for name, resource in draft.own.items()]
+    with_answers = data(draft)["metadata"].get("slipway", {}).get("secrets", [])
+    return list(dict.fromkeys([*own, *with_answers]))
 
 
 def data(draft: Draft) -> Data:
@@ -57,9 +61,8 @@ def data(draft: Draft) -> Data:
     gone = [draft.own[name] for name in listed]
     resources = {name: each for name, each in draft.resources.items() if name not in gone}
     if draft.routed:
-        route = {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}
-        resources |= {"dns": {"type": "dns"}, "web": route}
-    ours = draft.ours | _filled({"secrets": listed, "questions": [question.data() for question in draft.questions]})
+        resources |= ROUTE
+    ours = draft.ours | _filled({"secrets": listed})
     found = {
         "apiVersion": "score.dev/v1b1",
         "metadata": _filled({"name": draft.name, "annotations": draft.annotations, "slipway": ours}),
@@ -67,6 +70,10 @@ def data(draft: Draft) -> Data:
         "containers": {"web": _filled({key: container.get(key) for key in _ORDER})},
         "resources": resources,
     }
+    for answer in draft.answers:
+        found = merged(found, answer.lines)
+    if draft.questions:
+        found = merged(found, lines(_QUESTIONS, [question.data() for question in draft.questions]))
     return _filled(found)
 
 
@@ -95,16 +102,16 @@ def _block(at: tuple[str, ...], value: Any, marks: Mapping[tuple[str, ...], str]
     """``marks``: the reason of each guess, by its keys. It stands above the line that has those keys."""
     key, indent = at[-1], "  " * (len(at) - 1)
     start = f"{indent}{flow(key)}:"
-    if at == (*SLIPWAY, "questions"):
+    if at == _QUESTIONS:
         return [f"{indent}# {_HOW_TO_ANSWER}", start, *(f"{indent}  {line}" for line in _questions(value))]
     is_open = len(at) == 1 or (key in _OPEN and (key != "web" or "image" in value))
     if isinstance(value, dict) and (is_open or len(f"{start} {flow(value)}") > _WIDTH):
-        lines = [start, *(line for name, child in value.items() for line in _block((*at, name), child, marks))]
+        rows = [start, *(line for name, child in value.items() for line in _block((*at, name), child, marks))]
         reasons = [marks[at]] if at in marks else []
     else:
-        lines = [f"{start} {flow(value)}"]
+        rows = [f"{start} {flow(value)}"]
         reasons = [why for keys, why in marks.items() if keys[: len(at)] == at]
-    return [*(f"{indent}# guess: {_on_one_line(why)}" for why in reasons), *lines]
+    return [*(f"{indent}# guess: {_on_one_line(why)}" for why in reasons), *rows]
 
 
 def _questions(questions: Sequence[Data]) -> Iterator[str]:

@@ -10,18 +10,19 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values as rules
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, mounts, recipes, running, variables
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Data, Draft, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, place
 
-_SCHEDULER = re.compile(r"\bcelery\b.* beat\b|\bclock\b")
+_SCHEDULER = re.compile(r"celery.*beat\b|\bclock\b")
 _CRON = re.compile(r"(?:\A|[\s/])(?:crond?|supercronic)(?:\s|\Z)|\bwhile\b.*\bsleep [0-9]{2}")
 _CONSOLE = re.compile(r"(?:.*\s)?(?:shell|console|tinker|bash|sh)")
 _RESERVED = ("web", "migrate", "run", "next")
 _OF_A_PROCESS = ("user", "tmpfs", "configs", "secrets", "annotations")
 
 
-@dataclass
+@dataclass(eq=False)
 class Group:
     """``main``: a service of a compose file. ``others``: those with its image. ``serves``: it needs a route."""
 
@@ -31,6 +32,7 @@ class Group:
     procfile: dict[str, Word] = field(default_factory=dict)
     serves: bool = False
     start: list[str] = field(default_factory=list)
+    name: str = ""
 
 
 def prepare(group: Group) -> None:
@@ -114,9 +116,6 @@ def _start(group: Group) -> None:
         draft.container |= {key: each for key, each in given.items() if each}
     elif main.get("command"):
         draft.container["args"] = commands.carried(draft, commands.divided(draft, arguments))
-    if commands.FOR_DEVELOPMENT.search(" ".join([*entry, *arguments])):
-        better = "one for production" + (", such as gunicorn or uvicorn" if draft.source.language == "Python" else "")
-        draft.ask(place([*entry, *arguments][-1]), "the command", "starts a server for development", better)
 
 
 def _migrates(draft: Draft, name: str, service: Data, application: compose.Application) -> bool:
@@ -168,7 +167,10 @@ def _process(draft: Draft, name: str, key: str, words: Sequence[str], more: Mapp
     line, where, short = " ".join(words), place(words[-1]) if words else place(name), label(name, 20)
     if not words or _CRON.search(line):
         example = f'metadata.slipway.cron: {{{short}: {{schedule: "0 3 * * *", command: [PROGRAM]}}}}'
-        draft.ask(where, name, "the cluster starts scheduled jobs itself" if words else "has no command", example)
+        why = "the cluster starts scheduled jobs itself" if words else "it has no command"
+        add = Answer("Some", do=f"add each, as in {example}")
+        evidence = f"{where or name} is left out, because {why}"
+        draft.question(Topic.PROCESSES, f"Which jobs does {name} run?", evidence, add, Answer("None"))
     elif _CONSOLE.fullmatch(line) or name == "console":
         draft.note(where, name, "is for people", f"./slipway local run {draft.name} -- COMMAND")
     else:
@@ -224,12 +226,14 @@ def _usual_migration(draft: Draft) -> None:
         "python manage.py migrate --noinput": any(re.fullmatch(r"(?:\w+/)?manage\.py", each) for each in source.files),
         "flask db upgrade": source.needs("flask.migrate") and source.first("migrations"),
         "alembic upgrade head": source.first("alembic.ini"),
+        "npx knex migrate:latest": source.needs("knex") and source.first("knexfile.js"),
         "bin/rails db:migrate": source.first("bin/rails"),
         "php artisan migrate --force": source.first("artisan"),
     }
     found = next((line for line, fits in ways.items() if fits), "")
     if found and draft.folder == source.below:  # of several services with one source, only the first migrates
         draft.ours["migrate"] = {"command": found.split()}
+        draft.guess((*SLIPWAY, "migrate"), "the migration", "no file starts one, so this is the framework's usual one")
         return
     switch = next((name for name in sorted(source.reads) if re.fullmatch(r"(?:RUN|AUTO)_MIGRAT(?:IONS|E)", name)), "")
     why = "none was found, and the database starts empty; the program may migrate it at its start"

@@ -4,13 +4,15 @@
 
 from __future__ import annotations
 
+import os
 import posixpath
 import re
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined, leaves
 
 LANGUAGES = {
     "Ruby": ("Gemfile",),
@@ -35,6 +37,8 @@ _PORT = re.compile(
     r"|\brun\([^()]{0,80}port=|\b(?:const|let|var) (?:port|PORT) = |\bserver:\s+port: )([1-9][0-9]{1,4})\b",
 )
 _COMMENT = re.compile(r"(?<!\S)(?:#|//).*|<!--(?s:.*?)(?:-->|\Z)")
+_EXAMPLE = re.compile(r"example|sample")
+_LONGEST = 500  # longer lines are generated
 _HEALTH = re.compile(r"[\"'](?:GET )?(/(?:api/)?(?:readyz|ready|healthz|health|healthcheck|up))/?[\"']")
 
 
@@ -54,6 +58,22 @@ class Source:
     @cached_property
     def files(self) -> list[str]:
         return [posixpath.relpath(name, self.below) for name in self.folder.below(self.below)] if self.below else []
+
+    @cached_property
+    def by_name(self) -> dict[str, list[str]]:
+        """The files by the last part of their paths."""
+        paths: dict[str, list[str]] = {}
+        for file in self.files:
+            paths.setdefault(posixpath.basename(file), []).append(file)
+        return paths
+
+    def has_file(self, name: str) -> bool:
+        """Also finds a file in a hidden folder. A link is none."""
+        path = joined(self.below, name)
+        if not self.below or leaves(path) or "\0" in path:
+            return False
+        whole = str(self.folder.root / path)
+        return os.path.realpath(whole) == whole and self.folder.is_file(path)
 
     @cached_property
     def language(self) -> str:
@@ -100,6 +120,15 @@ class Source:
 
     def mentions(self, text: str) -> bool:
         return any(text in each for each in self.code.values())
+
+    def lines_with(self, pattern: re.Pattern[str]) -> Iterator[tuple[str, re.Match[str]]]:
+        """Yield each match in the code with its place as `file:line`. Comments and examples are left out."""
+        for name, text in self.code.items():
+            if _EXAMPLE.search(name) or not pattern.search(text):
+                continue
+            for number, line in enumerate(text.split("\n"), 1):
+                if len(line) < _LONGEST and (match := pattern.search(_COMMENT.sub("", line))):
+                    yield f"{joined(self.below, name)}:{number}", match
 
     def file_with(self, pattern: str) -> str:
         """Return the first file of code in which an expression matches, or ""."""

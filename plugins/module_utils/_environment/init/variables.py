@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.s
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.semantics import BINDING_VARIABLE
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, interpolation, passwords
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.connections import escaped
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, mark
 
@@ -23,8 +23,10 @@ _RANDOM = re.compile(
 """Keys that only the program itself needs to know."""
 _OWN_HOST = re.compile(r"(?:DJANGO_)?ALLOWED_HOSTS")
 _FOR_DEVELOPMENT = re.compile(
-    r"(?i)(?:\w+_)?(?:DEBUG|RELOAD)=(?:true|1|yes|on)|(?:\w+_)?ENV(?:IRONMENT)?=(?:dev\w*|local)",
+    r"(?i)(?:\w+_)?(?:DEBUG|RELOAD)=(?:true|1|yes|on)|(?:\w+_)?ENV(?:IRONMENT)?=(?:dev\w*|local)|GIN_MODE=debug",
 )
+_OFF = {"true": "false", "1": "0", "yes": "no", "on": "off"}
+_PRODUCTION = {"dev": "prod", "debug": "release"}
 _TO_THE_TERMINAL = ("LOG_TO_STDOUT", "RAILS_LOG_TO_STDOUT")
 _ADDRESS = re.compile(
     r"(?:(?P<scheme>[a-z][a-z0-9+]*)://(?:[^@\s/]*@)?)?(?P<host>[\w.-]+)(?::(?P<port>[0-9]{1,5}))?(?=/|\Z)",
@@ -48,11 +50,25 @@ def carried(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
         draft.ask(place(name), "a variable", "Kubernetes or the platform refuses its name", "another name")
     given = {name: value for name, value in given.items() if VARIABLE.fullmatch(name) and name != BINDING_VARIABLE}
     connected = connections.replaced(draft, given)
-    for name, value in given.items():
-        if _FOR_DEVELOPMENT.fullmatch(f"{name}={value}"):
-            draft.ask(place(name), name, "has a value for development", f"variables: {{{name}: VALUE}} for production")
+    given = {name: _for_production(draft, name, value) for name, value in given.items()}
     texts = {name: connected.get(name) or _value(draft, name, value) for name, value in given.items()}
     return {name: _filled(draft, name, text) for name, text in texts.items()}
+
+
+def _for_production(draft: Draft, name: str, value: str) -> str:
+    """Return the value for score.yaml. One for development goes to `local`, whose list other environments may share."""
+    if not _FOR_DEVELOPMENT.fullmatch(f"{name}={value}"):
+        return value
+    other = _OFF.get(value.lower()) or _PRODUCTION.get(value.lower(), "production")
+    other = "production" if name in ("NODE_ENV", "RAILS_ENV") else other
+    other = other.capitalize() if value.istitle() else other
+    if draft.source.file_with(rf"bool\(os\.[\w.]+\(\W{re.escape(name)}\W"):  # every text but the empty one is true
+        other = ""
+    choice = f"{{{{ '{value}' if slipway_environment == 'local' else '{other}' }}}}"
+    draft.item.setdefault("variables", {})[str(name)] = choice
+    why = f"{other or 'no text'} is for production; the inventory's item gives {value} to local alone, so change both"
+    draft.guess((*CONTAINER, "variables", name), name, why)
+    return other
 
 
 def _value(draft: Draft, name: str, value: str) -> str:
@@ -125,6 +141,7 @@ def describe(draft: Draft, environment: Mapping[str, str], env_files: Sequence[D
         own = {name: value for name, value in own.items() if not kept or name not in found}
     own |= environment
     given = {name: value for name, value in inherited.items() if name not in own} | own
+    draft.given = given
     new = carried(draft, given)
     draft.variables |= {name: text for name, text in new.items() if name in own or text != escaped(given[name])}
     connections.complete(draft, given)

@@ -112,6 +112,14 @@ class PromotionSettings:
         has_guests = bool(guests.view(self.environment)["names"])
         return "unsigned" if has_guests and not Path(self.policy).is_file() else "signed"
 
+    def about_questions(self) -> dict[str, list[str]] | None:
+        """Return the option ``policy`` of ``score_info``. Open questions stop a release, but no rollback or repair."""
+        run = self.run
+        releases = run.row.advises and "release" in run.tagged and not run.rolls_back
+        if (releases or run.stage == "ship_needs") and Path(self.policy).is_file():
+            return {"kept": sorted(self.environment.kept["images"])}
+        return None
+
     def rejections(self) -> dict[str, Any]:
         return {
             "environment": self.environment.name,

@@ -12,11 +12,17 @@ from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import inventory, plan
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import inventory, plan, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note
-from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import plays
+from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import output, plays
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
+
+_OPEN = "Open questions; answer each in score.yaml, and remove it. An environment with a policy takes none:"
+_UNSEEN = [
+    "  Who may reach it? Which files must last? What runs beside it, and at each start? Which keys are in its image?",
+]
 
 
 def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
@@ -34,6 +40,7 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
         own,
         folder,
         Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"]),
+        _ask if os.isatty(0) and os.isatty(1) and not check else None,
     )
     if not check:
         plan.apply(found)
@@ -41,6 +48,24 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     told = [*_files(found, environment, check), *_elsewhere(plan.lacking(project, found, others))]
     told += [*(_contents(found) if check else ()), *_notes(found, environment), "", _next(found, environment, check)]
     return "\n".join(map(printable, told))
+
+
+def _ask(service: str, question: Question) -> Answer | None:
+    choices = {str(number): answer for number, answer in enumerate(question.answers, 1)}
+    listing = [f"  {number}. {_answer(answer)}" for number, answer in choices.items()]
+    output.tell(["", f"{service}: {question.text}", f"  {question.evidence}", *listing])
+    while True:
+        try:
+            typed = input("Number of your answer, or Enter to leave it open: ").strip()
+        except EOFError:
+            return None
+        if not typed or typed in choices:
+            return choices.get(typed)
+
+
+def _answer(answer: Answer) -> str:
+    steps = [f"add {score_text.flow(dict(answer.lines))}" if answer.lines else "", answer.do]
+    return f"{answer.text} -> {'; '.join(filter(None, steps)) or 'no change'}"
 
 
 def _inside(folder: Path, name: str) -> str:
@@ -76,12 +101,22 @@ def _contents(planned: plan.Plan) -> Iterator[str]:
 
 def _notes(found: plan.Plan, environment: str) -> Iterator[str]:
     secrets = [f"  ./slipway {environment} secret set {shlex.join(each)}" for each in found.secrets]
+    guesses = [f"  {service}: {guess.what}: {guess.why}" for service, guess in found.guesses]
     parts = {
+        "Public; anyone who reaches the gateway can open:": [f"  {name}.<slipway_domain>" for name in found.public],
+        _OPEN: [line for service, question in found.questions for line in _question(service, question)],
+        "Guessed, and marked in score.yaml:": guesses,
         "Set these secrets; their values were not copied:": secrets,
         "Check before you deploy:": list(_listed([each for each in found.notes if each.matters])),
         "Not carried over, or changed:": list(_listed([each for each in found.notes if not each.matters])),
+        "init only reads files, so it may have missed something. Ask yourself:": _UNSEEN if found.new else [],
     }
     return (line for title, lines in parts.items() if lines for line in ("", title, *lines))
+
+
+def _question(service: str, question: Question) -> list[str]:
+    answers = [f"    {_answer(answer)}" for answer in question.answers]
+    return [f"  {service}: {question.text} ({question.topic.value})", f"    because {question.evidence}", *answers]
 
 
 def _listed(notes: Sequence[Note]) -> Iterator[str]:

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.yaml import portable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.policy import POLICY
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import flags
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import flags, questions
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.schema import WORKLOAD
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.service_info import gather
@@ -57,6 +57,7 @@ metadata:
     envFile: a.env
     writable: {/app/logs: 10Mi}
     sync: {src: /app/src}
+    questions: [{topic: data, question: Last, evidence: made, answers: [{if: lasts, add: {}, do: mount}]}]
 containers:
   fill: {image: ".", command: [fill], before: {web: {ready: complete}}}
   web:
@@ -166,6 +167,7 @@ def score(folder: Path, text: str) -> Outcome:
     info = gather(items, "hello", "localhost", folder, provided, "client")
     own = next(each for name, each in info.services.items() if name != "herald")
     found = [info.builds, info.resources, info.route_limits, own["objectives"], own["verify"], own["login"]]
+    found.append(questions.read(loaded(text)["metadata"]))
     found.append(watch.read(folder / "score.yaml", True).synced)
     if "mongodb" in text:  # its manifests need the company's login
         return [*found, own["replicas"], own["routes"], validated(folder)], info.warnings

@@ -59,16 +59,18 @@ def test_a_usual_application(tmp_path):
             "LEVEL": "info",
             "REGION": "${resources.env.REGION}",
             "PRICE": "$${5}",
+            "FORWARDED_ALLOW_IPS": "*",
         },
         "files": {"/etc/shop.conf": {"source": "shop.conf", "noExpand": True}},
-        "volumes": {"/data": {"source": "${resources.uploads}"}},
+        "volumes": {"/data": {"source": "${resources.uploads}"}, "/app/logs": {"source": "${resources.logs}"}},
         "readinessProbe": probe,
         "resources": {"limits": {"memory": "1Gi"}},
     }
+    assert [asked["topic"] for asked in score["metadata"]["slipway"].pop("questions")] == ["exposure"]  # 127.0.0.1
     assert score["metadata"]["slipway"] == {
         "build": {"args": {"LEVEL": "1.10"}},
         "user": 1000,
-        "writable": {"/run": "10Mi", "/app/logs": "100Mi"},
+        "writable": {"/run": "10Mi"},
         "processes": {"jobs": {"args": ["celery", "beat"], "overlap": False, "volumes": False}},
         "migrate": {"command": ["flask", "db", "upgrade"]},
         "startupProbe": {**probe, "periodSeconds": 2, "failureThreshold": 120},
@@ -216,7 +218,7 @@ def test_a_dockerfile_alone(tmp_path):
         from base
         USER shop
         EXPOSE $PORT/tcp
-        VOLUME ["${DATA}", "/var/log/shop"]
+        VOLUME ["${DATA}", "/var/cache/shop"]
         HEALTHCHECK --interval=5s CMD wget -qO- 127.0.0.1:${PORT}/ready
         CMD knex migrate:latest && node server.js
     """
@@ -226,7 +228,7 @@ def test_a_dockerfile_alone(tmp_path):
         "server.js": "process.env.DATABASE_URL",
     }
     score = Application.of(tmp_path, files).init().score()
-    ours = {"user": 1234, "writable": {"/var/log/shop": "100Mi"}, "migrate": {"command": ["knex", "migrate:latest"]}}
+    ours = {"user": 1234, "writable": {"/var/cache/shop": "100Mi"}, "migrate": {"command": ["knex", "migrate:latest"]}}
     assert score["metadata"]["slipway"] == ours
     web = score["containers"]["web"]
     assert (web["args"], list(web["volumes"])) == (["node", "server.js"], ["/var/lib/shop"])

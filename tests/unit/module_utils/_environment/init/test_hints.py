@@ -79,12 +79,7 @@ def test_an_example_stands_in_for_a_missing_file(tmp_path, example):
     [
         ({"a.py": "grpc.aio.server()"}, "protocol: grpc"),
         ({"A.cs": "app.MapGrpcService<A>();"}, "protocol: grpc"),
-        ({"a.prisma": 'provider = "sqlite"'}, "SQLite"),
-        ({"Dockerfile": f"{DOCKERFILE}ENV FILE=/a/sqlite.db"}, "SQLite"),
         ({"Dockerfile": f"{DOCKERFILE}RUN --mount=type=secret,id=npmrc,required a"}, "build.secrets: [npmrc]"),
-        ({"Dockerfile": f"{DOCKERFILE}CMD uv run fastapi dev"}, "for development"),
-        ({"Dockerfile": f'{DOCKERFILE}CMD ["uvicorn", "a:a", "--reload"]'}, "for development"),
-        ({"Dockerfile": f'{DOCKERFILE}ENTRYPOINT ["/start.dev.sh"]'}, "for development"),
         ({"Dockerfile": f"{DOCKERFILE}CMD yarn build && yarn start"}, "RUN it in the Containerfile"),
     ],
 )
@@ -102,8 +97,8 @@ def test_it_lists_the_secrets_that_no_file_sets(tmp_path):
 def test_a_folder_for_data_outlives_the_pod(tmp_path):
     script = "#!/bin/sh\nmkdir -p data/icons data\nmkdir -p logs /tmp/data storage/framework/views\n"
     score = Application.of(tmp_path, {"Dockerfile": f'{DOCKERFILE}CMD ["./go.sh"]', "go.sh": script}).init().score()
-    assert list(score["containers"]["web"]["volumes"]) == ["/app/data"]
-    assert list(score["metadata"]["slipway"]["writable"]) == ["/app/logs", "/app/storage/framework/views", "/tmp/data"]
+    assert list(score["containers"]["web"]["volumes"]) == ["/app/data", "/app/storage/framework/views"]
+    assert list(score["metadata"]["slipway"]["writable"]) == ["/tmp/data"]
 
 
 @pytest.mark.parametrize(("command", "port"), [("fastapi run", 8000), ("streamlit run a.py", 8501)])

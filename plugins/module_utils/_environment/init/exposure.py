@@ -1,0 +1,153 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Give a route to the application's front alone, and ask before anything becomes more public than it was."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import compose, images, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import ROUTE, SLIPWAY, Data, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
+
+_FRONTS = (r"front(?:end)?|client|ui|www|site", r"web(?:app)?|app(?:lication)?", r"api|back(?:end)?|server")
+"""The usual names of a front, the likeliest first."""
+_LOOPBACK = re.compile(r"127\.|\[?::1\b|localhost")
+_SETTINGS = re.compile(r"(?i).*(?:\.conf(?:\.\w+)?|\.template|\.cfg|caddyfile[\w.]*|(?:traefik|envoy)[^/]*\.\w+)")
+_HARMLESS = re.compile(
+    r"(?:proxy|uwsgi|fastcgi|gzip|client|worker|keepalive|tcp|log|types|ssl(?!_verify|_client))(?:_\w+)?"
+    r"|server(?:_\w+)?|listen|location|upstream|include|root|alias|index|try_files|expires|add_header|access_log"
+    r"|error_(?:log|page)|events|http2?|sendfile|default_type|user|pid|charset|rewrite|resolver|map|default|set"
+    r"|return 30\d|reverse_proxy|encode|file_server|tls|header(?:_up|_down)?|handle(?:_path)?|redir|email|localhost",
+)
+"""The directives of nginx and Caddy that turn nobody away. Any other one may."""
+_GUARD = re.compile(r"(?i)(?:basic|digest|forward)auth|ip(?:allow|white)list|htpasswd|\.middlewares\b")
+_PASSES_ALL = re.compile(r"location\s+/\s*\{[^}]{0,2000}(?:_pass|@)")
+_LOGIN = Answer("Only people with the company's login (needs slipway_login)", lines((*SLIPWAY, "login"), []))
+_ANYONE = Answer("Anyone; the program checks logins itself, or needs none")
+
+
+@dataclass(frozen=True)
+class Proxy:
+    """A proxy that the gateway replaces. ``texts``: its settings by file; "" for one that can't be read."""
+
+    name: str
+    service: Data
+    texts: dict[str, str]
+
+    def passes_to(self, name: str, service: Data) -> bool:
+        """Its settings tell, or the labels that it reads. Without both, `depends_on` does."""
+        if re.search(r"routers\.[\w${}-]+\.rule|frontend\.rule|VIRTUAL_HOST", _tags(service)):
+            return True
+        if any(self.texts.values()):
+            named = re.compile(rf"(?://|\s){re.escape(name)}(?::[\d$]|[;/])")
+            if any(map(named.search, self.texts.values())):
+                return True
+        return name in (self.service.get("depends_on") or self.service.get("links") or [])
+
+
+def proxy(folder: Folder, name: str, application: compose.Application) -> Proxy:
+    service = application.services[name]
+    configs = [application.data.get("configs", {}).get(item.get("source"), {}) for item in service.get("configs", [])]
+    mounted = [item["source"] for item in service.get("volumes", []) if item["type"] == "bind"]
+    named = [*mounted, *(config["file"] for config in configs if "file" in config)]
+    texts = {f"a config of {name}": config["content"] for config in configs if "content" in config}
+    for path in [*named, *([service["build"]["context"]] if "build" in service else [])]:
+        is_readable = not leaves(path) and not MARK.search(path)
+        if _SETTINGS.fullmatch(path):
+            texts[path] = folder.glance(path) if is_readable else ""
+        elif is_readable:
+            texts |= {file: folder.glance(file) for file in folder.below(path) if _SETTINGS.fullmatch(file)}
+    return Proxy(name, service, texts)
+
+
+def _tags(service: Data) -> str:
+    labels = [service.get("labels"), (service.get("deploy") or {}).get("labels")]
+    return repr([*labels, list(service.get("environment", {}))])
+
+
+def choose(groups: Sequence[Group], proxies: Sequence[Proxy]) -> None:
+    """Keep the route of one service. A published port often served only a developer's own machine."""
+    has_source = any(group.draft.source.below for group in groups)
+    candidates = [group for group in groups if group.draft.routed]
+    fronts = [group for group in candidates if _may_be_front(group, has_source)]
+    front = min(fronts, key=lambda group: _rank(group, groups), default=None)
+    for group in candidates:
+        if group is not front:
+            _close(group, is_likely=group in fronts and not _on_loopback(group.main))
+    if front and len(fronts) > 1:
+        front.draft.guess(("resources", "web"), "the route", f"{front.name} seems to be the application's front")
+    if front:
+        _ask_who(front, proxies)
+
+
+def _may_be_front(group: Group, has_source: bool) -> bool:
+    """Beside a program that is built here, a ready-made image is one of its helpers."""
+    return bool(group.draft.source.below) or (not has_source and images.known(group.main["image"]).kind != images.SERVER)
+
+
+def _rank(group: Group, groups: Sequence[Group]) -> tuple[int, ...]:
+    words = re.split(r"[^a-z]+", group.name.lower())
+    by_name = next((rank for rank, names in enumerate(_FRONTS) if re.fullmatch(names, words[-1])), len(_FRONTS))
+    is_called = any(group.name in other.main.get("depends_on", {}) for other in groups)
+    return (not group.serves, _on_loopback(group.main), by_name, is_called)
+
+
+def _on_loopback(service: Data) -> bool:
+    ports = listed(service.get("ports"))
+    addresses = [port.get("host_ip", "") if isinstance(port, dict) else str(port) for port in ports]
+    return bool(addresses) and all(map(_LOOPBACK.match, addresses))
+
+
+def _close(group: Group, is_likely: bool) -> None:
+    """``is_likely``: browsers may need it, as they do the API behind a page."""
+    draft, where = group.draft, place(group.name)
+    draft.routed = False
+    if is_likely:
+        evidence = f"{where} makes it reachable, but only the application's front gets a route unasked"
+        answers = Answer("No, only other services call it"), Answer("Yes, anyone may", {"resources": ROUTE})
+        draft.question(Topic.EXPOSURE, f"Must browsers reach {draft.name}?", evidence, *answers)
+    else:
+        line = f"./slipway local kubectl port-forward; for everybody, resources: {score_text.flow(ROUTE)}"
+        draft.note(where, group.name, "gets no route, because it is not the application's front", line)
+
+
+def _ask_who(front: Group, proxies: Sequence[Proxy]) -> None:
+    draft: Draft = front.draft
+    reasons = [rule for removed in proxies for rule in _rules(removed, front)]
+    if _on_loopback(front.main) and not front.serves:
+        reasons.append(f"{place(front.name)} publishes it only on the machine itself")
+    if reasons:
+        evidence = "; ".join(list(dict.fromkeys(reasons))[:4]) + "; the route is open to all, at every path"
+        rebuilt = Answer("Some people, or only some paths", do="check that in the program, or give the route a `path`")
+        draft.question(Topic.EXPOSURE, f"Who may reach {draft.name}?", evidence, _ANYONE, _LOGIN, rebuilt)
+
+
+def _rules(removed: Proxy, front: Group) -> Iterator[str]:
+    """Yield each sign that the proxy turned somebody away."""
+    if guard := _GUARD.search(repr([removed.service, _tags(front.main)])):
+        yield f"{place(removed.name)}: {removed.name} has `{guard[0].lstrip('.')}`"
+    for file, text in removed.texts.items():
+        if not text:
+            yield f"{file}, with the rules of {removed.name}, can't be read"
+        elif file.endswith((".yml", ".yaml", ".toml")):
+            yield from [f"{file} has `{guard[0]}`"] if (guard := _GUARD.search(text)) else []
+        else:
+            yield from (f"{word.where} has `{word}`" for word in _unknown_directives(file, text))
+    whole = "\n".join(removed.texts.values())
+    if re.search(r"\blocation\s", whole) and not _PASSES_ALL.search(whole):
+        yield f"{removed.name} passed on only some paths"
+
+
+def _unknown_directives(file: str, text: str) -> Iterator[Word]:
+    for number, line in enumerate(text.split("\n"), 1):
+        for statement in re.split(r"[;{}]", re.sub(r"\$\{\w+\}|#.*", "", line)):
+            directive = re.match(r"\s*(return \d+|[A-Za-z][a-zA-Z_]+2?)(?:\s|\Z)", statement)
+            if directive and not _HARMLESS.fullmatch(directive[1]):
+                yield Word(directive[1], f"{file}:{number}")

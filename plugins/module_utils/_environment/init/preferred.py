@@ -1,0 +1,63 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Choose the files for production where an application has several."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, compose, images
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import Passwords
+
+_COMPOSE = [
+    f"{start}{word}.{end}"
+    for start in ("compose.", "docker-compose.", "compose-", "docker-compose-")
+    for word in ("prod", "production")
+    for end in ("yaml", "yml")
+]
+DOCKERFILES = ("Dockerfile.prod", "Dockerfile.production", "Dockerfile-prod", "prod.Dockerfile")
+_DEVELOPMENT = re.compile(r"(?i)[=:] *[\"']?(?:development|dev|local)\b|DEBUG[=:] *[\"']?(?:true|1)|\bdevelop:")
+
+
+def compose_files(project: Project) -> list[str]:
+    """Take the files of the folder, or else those of docker/."""
+    for below in (".", "docker"):
+        usual = compose.usual(project.folder, below)
+        if production := project.folder.first(below, *_COMPOSE):
+            files = [production] if _stands_alone(project.folder, production, usual[:1]) else [*usual[:1], production]
+        else:
+            files = usual[:1] if _only_develops(project.folder, usual) else usual
+        if usual and files != usual:
+            why = "is read, because files for production come first"
+            project.notes.append(Note("", " with ".join(files), why, f"--file {','.join(usual)} takes the others"))
+        if files:
+            return files
+    return []
+
+
+def _stands_alone(folder: Folder, file: str, usual: list[str]) -> bool:
+    """Tell a whole application from a file that only changes the usual one."""
+    if not usual:
+        return True
+    own, base = (compose.read(folder, [name], (), Passwords()).services for name in (file, usual[0]))
+    needed = {name for service in own.values() for name in service.get("depends_on", {})}
+    is_whole = needed <= own.keys() and all(service.keys() & {"image", "build"} for service in own.values())
+    return is_whole and _parts(base) <= _parts(own)
+
+
+def _parts(services: dict[str, Data]) -> set[str]:
+    """Return the types of the resources, and "build" if something is built."""
+    return {"build" if "build" in each else images.known(each.get("image", "")).type for each in services.values()} - {""}
+
+
+def _only_develops(folder: Folder, usual: list[str]) -> bool:
+    """Tell whether the override file is for development, and the first file can serve without it."""
+    text = folder.glance(usual[1]) if usual[1:] else ""
+    if not (_DEVELOPMENT.search(text) or commands.FOR_DEVELOPMENT.search(text)):
+        return False
+    base = compose.read(folder, usual[:1], (), Passwords()).services
+    built = [service for service in base.values() if "build" in service]
+    is_reached = any(service.get("ports") or "traefik" in repr(service.get("labels")) for service in built)
+    return is_reached and all(service.keys() & {"image", "build"} for service in base.values())
