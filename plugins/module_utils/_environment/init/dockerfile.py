@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
 
 _UNSET = re.compile(r"\$([A-Za-z_]\w*)|\$\{([A-Za-z_]\w*)\}")
 _TRANSFORMS = re.compile(
-    r"(?<![\w/-])(?:build|tsc|webpack|make|mv|setup\.py|pyinstaller|(?:pre)?compile|--no-editable)(?![\w/-])"
+    r"(?<![\w/=-])(?:build|tsc|webpack|make|mv|setup\.py|pyinstaller|(?:pre)?compile|--no-editable)(?![\w/-])"
     r"|\bpip3? (?:install|wheel)\b[^&;]{0,500} [\"']?\.(?![\w/])",
 )
 """A step after which the program may run from other files than those that were copied."""

@@ -35,9 +35,10 @@ _TRUST_IN_CODE = {
 """By package, the word that shows that the source does so, and the line to add."""
 _DEBUG = re.compile(r"(?m)^DEBUG\s*(?::\s*bool\s*)?=(.*)")
 _ON_BY_DEFAULT = re.compile(r"""(?i),\s*(?:default\s*=\s*)?["']?(?:true|1)\b|!=|\bnot in\b""")
+_CHOOSES_BY_MODE = re.compile(r"\$\{?[A-Z]+_ENV\b")
 _RUNS_WITH_DEBUG = re.compile(r"\.run\(.{0,200}\b(?:debug|reload)\s*=\s*True")
 _OF_DEVELOPERS = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|test|tests|testing|ci|e2e)(?![a-z])")
-_KEY = r"[\w.-]{0,40}(?:secret(?:[_.-]?key)?|(?:signing|jwt|session)[_.-]?key)"
+_KEY = r"[\w.-]{0,40}(?:secret(?:[_.-]?key)?|(?:signing|jwt)[_.-]?key)"
 _FIXED_KEY = re.compile(
     rf"""(?im)(?<![\w.-])(?P<name>{_KEY})["']?\s*(?::?=|:)\s*(?:\[\]byte\()?(?P<quote>["']?)"""
     r"""(?P<value>[^\s"'$<{][^\s"']{3,200})(?P=quote)\)?\s*[,;]?\s*(?:\}.*)?$""",
@@ -62,7 +63,7 @@ def describe(draft: Draft) -> None:
 
 
 def _ask_about_server(draft: Draft, steps: Sequence[str]) -> bool:
-    """Tell whether the start runs a server for development."""
+    """Tell whether the start runs a server for development, whatever the mode is."""
     for step in steps:
         if not (match := commands.FOR_DEVELOPMENT.search(step)):
             continue
@@ -74,7 +75,7 @@ def _ask_about_server(draft: Draft, steps: Sequence[str]) -> bool:
         change = Answer("Another one", do=f"set `command` in the container to {better}")
         fine = Answer("This one; it shows no source, and runs no debugger")
         draft.question(Topic.DEBUG, "Which server should run in production?", evidence, change, fine)
-        return True
+        return not _CHOOSES_BY_MODE.search(" ".join(steps))
     return False
 
 

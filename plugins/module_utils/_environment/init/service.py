@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
@@ -221,12 +222,14 @@ def _usual_migration(draft: Draft) -> None:
     """Take the framework's migration, or say that none was found."""
     source, scripts = draft.source, recipes.scripts(draft.source) if draft.source.language == "Node" else {}
     script = next((name for name in ("migrate", "db:migrate", "migrate:deploy") if name in scripts), "")
+    knexfile = source.by_name.get("knexfile.js", [""])[0]
+    in_workdir = f"{posixpath.basename(draft.image.workdir)}/alembic.ini".lstrip("/")
     ways = {
         f"npm run {script}": script and " dev" not in scripts[script] and "node" in draft.image.base,
         "python manage.py migrate --noinput": any(re.fullmatch(r"(?:\w+/)?manage\.py", each) for each in source.files),
         "flask db upgrade": source.needs("flask.migrate") and source.first("migrations"),
-        "alembic upgrade head": source.first("alembic.ini"),
-        "npx knex migrate:latest": source.needs("knex") and source.first("knexfile.js"),
+        "alembic upgrade head": source.first("alembic.ini", in_workdir),
+        f"npx knex --knexfile {knexfile} migrate:latest": knexfile and not re.search(r"\s", knexfile),
         "bin/rails db:migrate": source.first("bin/rails"),
         "php artisan migrate --force": source.first("artisan"),
     }

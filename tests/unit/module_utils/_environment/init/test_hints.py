@@ -22,6 +22,7 @@ def to_check(app):
         ('ADD ["src", "/opt/shop"]\nRUN apt-get install build-essential', {}, "/opt/shop/app.py"),
         ("COPY . /app\nRUN pip install -r ./requirements.txt\nFROM first", {}, "/app/src/app.py"),
         ("COPY . /app\nRUN pip install --no-cache-dir .", {}, ""),
+        ("COPY . /app\nRUN SECRET_KEY=build ./manage.py collectstatic", {}, "/app/src/app.py"),
         ("COPY . /app\nRUN <<END\nmake\nEND", {}, ""),
         ("COPY . /app\nFROM python:3.13\nCOPY --from=first /app /app", {}, ""),
         ("COPY . .", {}, ""),

@@ -212,6 +212,7 @@ def test_a_guess_is_marked_in_the_file_and_in_the_output(tmp_path, files, line):
     [
         ({"Dockerfile": f"{DOCKERFILE}CMD gunicorn a:a"}, "FORWARDED_ALLOW_IPS", "*"),
         ({"package.json": "{}"}, "NODE_ENV", "production"),
+        ({"package.json": "{}", "Dockerfile": ENTRY, "begin.sh": "[ $NODE_ENV ] || nodemon"}, "NODE_ENV", "production"),
         ({"package.json": "{}", "Dockerfile": f"{DOCKERFILE}ENV NODE_ENV=staging"}, "NODE_ENV", None),
         ({"go.mod": "require github.com/gin-gonic/gin v1.10.0"}, "GIN_MODE", "release"),
     ],
