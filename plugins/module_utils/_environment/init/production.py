@@ -114,7 +114,7 @@ def _trust_gateway(draft: Draft, start: str) -> None:
     known = [advice for package, advice in _TRUST_IN_CODE.items() if source.needs(f"{package}(?=[\"'])")]
     word, line = known[0] if known else ("Forwarded", "let it trust X-Forwarded-Proto and X-Forwarded-For")
     if not settings and not source.mentions(word) and not source.needs("rails"):
-        draft.note(draft.name, "the gateway", "ends TLS, so the program sees http:// and the gateway's address", line)
+        draft.note(draft.name, "the gateway", "ends HTTPS, so the program sees http:// and the gateway's address", line)
 
 
 def _counts(draft: Draft, where: str) -> bool:

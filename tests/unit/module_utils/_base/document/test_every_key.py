@@ -57,7 +57,6 @@ metadata:
     envFile: a.env
     writable: {/app/logs: 10Mi}
     sync: {src: /app/src}
-    questions: [{topic: data, question: Last, evidence: made, answers: [{if: lasts, add: {}, do: mount}]}]
 containers:
   fill: {image: ".", command: [fill], before: {web: {ready: complete}}}
   web:
@@ -98,7 +97,11 @@ resources:
 """
 SLOW_START = """
 apiVersion: score.dev/v1b1
-metadata: {name: hello, slipway: {startupProbe: {tcpSocket: {port: 80}}}}
+metadata:
+  name: hello
+  slipway:
+    startupProbe: {tcpSocket: {port: 80}}
+    questions: [{topic: data, question: Last, evidence: made, answers: [{if: lasts, add: {}, do: mount}]}]
 containers: {web: {image: "."}}
 """
 RULES = f"""
