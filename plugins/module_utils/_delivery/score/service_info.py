@@ -79,8 +79,7 @@ def gather(
     """
     found, environment = read(items, namespace, domain, project, provided, released, unwritten)
     if policy:
-        coming = [context.workload for context in found if context.name not in policy["kept"]]
-        questions.refuse({workload.file: questions.read(workload.metadata) for workload in coming})
+        _without_questions(found, policy["kept"])
     resources = _resources(found, namespace, login_secret or "")
     owners.check_hosts(found, (reserved or {}).get("hosts", {}))
     owners.check_secrets(found, resources, (reserved or {}).get("secrets", {}))
@@ -124,6 +123,11 @@ def read(
     workloads = validate.load(sources, shared)
     environment = render.Environment(inputs.settings("", namespace, {"domain": domain}), {}, {}, provided=shared or (), released=released)
     return render.contexts(workloads, services, environment), environment
+
+
+def _without_questions(found: Sequence[Context], kept: Sequence[str]) -> None:
+    coming = [context.workload for context in found if context.name not in kept]
+    questions.refuse({workload.file: questions.read(workload.metadata) for workload in coming})
 
 
 def _without_login(found: Sequence[Context]) -> None:

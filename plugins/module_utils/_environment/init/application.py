@@ -79,25 +79,31 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     kinds = _kinds(project, found, choices)
-    proxies = [exposure.proxy(project.folder, key, found) for key, kind in kinds.items() if kind == images.PROXY]
     groups = _groups(project, found, kinds, choices, name)
     project.absent = _absent(found, kinds)
-    for group in groups:
-        group.serves = group.serves or _is_behind(group, proxies, groups)
-        _read_procfile(group, bool(found.services))
-        service.prepare(group)
-    exposure.choose(groups, proxies)
+    _prepare(project, found, kinds, groups)
     users = Counter(source for group in groups for source in mounts.named(group.main))
     for group in groups:
         _connect(group, len(groups) == 1)
         service.describe(group, found, users)
         losses.withhold(group.draft)
         production.describe(group.draft)
-    workers.ask([group.draft for group in groups])
-    _share(project, [group.draft for group in groups])
-    _share_keys(name, [group.draft for group in groups])
+    drafts = [group.draft for group in groups]
+    workers.ask(drafts)
+    _share(project, drafts)
+    _share_keys(name, drafts)
     _notes(project, found, groups, choices)
-    return [group.draft for group in groups]
+    return drafts
+
+
+def _prepare(project: Project, found: compose.Application, kinds: dict[str, str], groups: Sequence[Group]) -> None:
+    """Find the images, the ports and the front, on which the variables of all services depend."""
+    proxies = [exposure.proxy(project.folder, name, found) for name, kind in kinds.items() if kind == images.PROXY]
+    for group in groups:
+        group.serves = group.serves or _is_behind(group, proxies, groups)
+        _read_procfile(group, bool(found.services))
+        service.prepare(group)
+    exposure.choose(groups, proxies)
 
 
 def _absent(found: compose.Application, kinds: dict[str, str]) -> dict[str, str]:
@@ -242,8 +248,7 @@ def _groups(
     _check_images(by_image, choices)
     members = [part for each in by_image.values() for part in _apart(project, each)]
     members.sort(key=_order)
-    left_out = [each for each in members if not _is_wanted(project, each, members)]
-    members = [each for each in members if each not in left_out]
+    members, left_out = _divided(project, members)
     groups: list[Group] = []
     for each in members:
         first = min(each, key=partial(_rank, each))
@@ -252,7 +257,7 @@ def _groups(
         own = name if len(members) == 1 or folder == "." else label(f"{choices.name}-{first}")
         draft = Draft(project, own, folder, Source(project.folder, build.get("context", "")))
         groups.append(_group(draft, first, each, choices))
-    for key, each in [pair for member in left_out for pair in member.items()]:
+    for key, each in left_out.items():
         _ask_if_needed(groups[0].draft, key, each)
     return groups or [_whole_folder(project, found, choices, name)]
 
@@ -291,6 +296,12 @@ def _apart(project: Project, members: dict[str, Data]) -> list[dict[str, Data]]:
 
 def _context(members: dict[str, Data]) -> str:
     return str(next(iter(members.values())).get("build", {}).get("context", ""))
+
+
+def _divided(project: Project, by_image: list[dict[str, Data]]) -> tuple[list[dict[str, Data]], dict[str, Data]]:
+    """Return the wanted images with their services, and the services of the others."""
+    wanted = [members for members in by_image if _is_wanted(project, members, by_image)]
+    return wanted, {name: each for members in by_image if members not in wanted for name, each in members.items()}
 
 
 def _is_wanted(project: Project, members: dict[str, Data], all_: list[dict[str, Data]]) -> bool:

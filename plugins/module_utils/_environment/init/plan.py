@@ -111,10 +111,23 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         [] if text else missing,
         _secrets(same),
         _notes(project) if same else [],  # a score.yaml of the team may have settled them
-        [draft.name for draft in same if "dns" in score_text.data(draft).get("resources", {})],
-        [(draft.name, question) for draft in same for question in draft.questions],
-        [(draft.name, guess) for draft in same for guess in draft.guesses],
+        _routed(same),
+        _questions(same),
+        _guesses(same),
     )
+
+
+def _routed(drafts: Sequence[Draft]) -> list[str]:
+    """An answer may have added a route."""
+    return [draft.name for draft in drafts if "dns" in score_text.data(draft).get("resources", {})]
+
+
+def _questions(drafts: Sequence[Draft]) -> list[tuple[str, Question]]:
+    return [(draft.name, question) for draft in drafts for question in draft.questions]
+
+
+def _guesses(drafts: Sequence[Draft]) -> list[tuple[str, Guess]]:
+    return [(draft.name, guess) for draft in drafts for guess in draft.guesses]
 
 
 def _files(folder: Folder, drafts: Sequence[Draft]) -> dict[Path, str]:

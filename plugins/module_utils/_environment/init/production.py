@@ -35,13 +35,12 @@ _TRUST_IN_CODE = {
 """By package, the word that shows that the source does so, and the line to add."""
 _DEBUG = re.compile(r"(?m)^DEBUG\s*(?::\s*bool\s*)?=(.*)")
 _ON_BY_DEFAULT = re.compile(r"""(?i),\s*(?:default\s*=\s*)?["']?(?:true|1)\b|!=|\bnot in\b""")
-_CHOOSES_BY_MODE = re.compile(r"\$\{?[A-Z]+_ENV\b")
 _RUNS_WITH_DEBUG = re.compile(r"\.run\(.{0,200}\b(?:debug|reload)\s*=\s*True")
 _OF_DEVELOPERS = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|test|tests|testing|ci|e2e)(?![a-z])")
 _KEY = r"[\w.-]{0,40}(?:secret(?:[_.-]?key)?|(?:signing|jwt)[_.-]?key)"
 _FIXED_KEY = re.compile(
-    rf"""(?im)(?<![\w.-])(?P<name>{_KEY})["']?\s*(?::?=|:)\s*(?:\[\]byte\()?(?P<quote>["']?)"""
-    r"""(?P<value>[^\s"'$<{][^\s"']{3,200})(?P=quote)\)?\s*[,;]?\s*(?:\}.*)?$""",
+    rf"""(?i)(?<![\w.-])(?P<name>{_KEY})["']?\s*(?::?=|:)\s*(?:\[\]byte\()?(?P<quote>["']?)"""
+    r"""(?P<value>[^\s"'$<{][^\s"']{3,200})(?P=quote)\)?\s*[,;]?\s*(?:\}.*)?(?=\n|\Z)""",
 )
 _DEFAULT_KEY = re.compile(
     r"""(?P<name>\b[A-Z_]{0,40}(?:SECRET|SIGNING_KEY|JWT_KEY)[A-Z_]{0,20})"""
@@ -75,7 +74,7 @@ def _ask_about_server(draft: Draft, steps: Sequence[str]) -> bool:
         change = Answer("Another one", do=f"set `command` in the container to {better}")
         fine = Answer("This one; it shows no source, and runs no debugger")
         draft.question(Topic.DEBUG, "Which server should run in production?", evidence, change, fine)
-        return not _CHOOSES_BY_MODE.search(" ".join(steps))
+        return not scripts.look_at_mode(steps)
     return False
 
 
@@ -106,7 +105,8 @@ def _trust_gateway(draft: Draft, start: str) -> None:
     source = draft.source
     if "forwarded-allow-ips" in start:
         return
-    settings = [variables for names, variables in _TRUST.items() if source.needs(names) or re.search(names, start)]
+    used = [names for names in _TRUST if source.needs(names) or re.compile(names).search(start)]
+    settings = [_TRUST[names] for names in used]
     if "dotnet" in f"{draft.image.base} {start}":
         settings.append({"ASPNETCORE_FORWARDEDHEADERS_ENABLED": "true"})
     for variables in settings:

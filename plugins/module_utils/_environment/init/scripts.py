@@ -28,6 +28,11 @@ def reached(draft: Draft, words: Sequence[str]) -> list[Word]:
     return lines
 
 
+def look_at_mode(steps: Sequence[str]) -> bool:
+    """Tell whether the lines read a variable such as NODE_ENV."""
+    return any(re.search(r"\$\{?[A-Z]+_ENV\b", step) for step in steps)
+
+
 def _started_by(draft: Draft, line: str, seen: set[str]) -> Iterator[Word]:
     source = draft.source
     for file in [file for word in re.findall(r"[\w./-]+", line) for file in _files(draft, word)]:

@@ -12,7 +12,16 @@ from dataclasses import dataclass, field
 
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import values as rules
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, mounts, recipes, running, variables
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import (
+    building,
+    commands,
+    compose,
+    mounts,
+    recipes,
+    running,
+    scripts,
+    variables,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, Data, Draft, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Word, place
 
@@ -218,25 +227,33 @@ def _finish(draft: Draft, main: Data) -> None:
         draft.ask(place(main["image"]), "the image", why, "metadata.slipway.writable: {/PATH: 100Mi} for its folders")
 
 
+def _migration_by_mode(draft: Draft) -> str:
+    """Return the migration of a start script that looks at the mode, and so may skip it in production."""
+    entry, arguments = commands.started(draft)
+    steps = scripts.reached(draft, [*entry, *arguments])
+    plain = [step for step in steps if re.fullmatch(r"[\w ./:-]+", step) and not commands.has_password(draft, [step])]
+    migrations = [step for step in plain if commands.MIGRATION.search(step)]
+    return migrations[0] if migrations and scripts.look_at_mode(steps) else ""
+
+
 def _usual_migration(draft: Draft) -> None:
     """Take the framework's migration, or say that none was found."""
-    source, scripts = draft.source, recipes.scripts(draft.source) if draft.source.language == "Node" else {}
-    script = next((name for name in ("migrate", "db:migrate", "migrate:deploy") if name in scripts), "")
-    knexfile = source.by_name.get("knexfile.js", [""])[0]
+    source, of_package = draft.source, recipes.scripts(draft.source) if draft.source.language == "Node" else {}
+    script = next((name for name in ("migrate", "db:migrate", "migrate:deploy") if name in of_package), "")
     in_workdir = f"{posixpath.basename(draft.image.workdir)}/alembic.ini".lstrip("/")
     ways = {
-        f"npm run {script}": script and " dev" not in scripts[script] and "node" in draft.image.base,
+        f"npm run {script}": script and " dev" not in of_package[script] and "node" in draft.image.base,
         "python manage.py migrate --noinput": any(re.fullmatch(r"(?:\w+/)?manage\.py", each) for each in source.files),
         "flask db upgrade": source.needs("flask.migrate") and source.first("migrations"),
         "alembic upgrade head": source.first("alembic.ini", in_workdir),
-        f"npx knex --knexfile {knexfile} migrate:latest": knexfile and not re.search(r"\s", knexfile),
+        _migration_by_mode(draft): True,
         "bin/rails db:migrate": source.first("bin/rails"),
         "php artisan migrate --force": source.first("artisan"),
     }
-    found = next((line for line, fits in ways.items() if fits), "")
+    found = next((line for line, fits in ways.items() if line and fits), "")
     if found and draft.folder == source.below:  # of several services with one source, only the first migrates
         draft.ours["migrate"] = {"command": found.split()}
-        draft.guess((*SLIPWAY, "migrate"), "the migration", "no file starts one, so this is the framework's usual one")
+        draft.guess((*SLIPWAY, "migrate"), "the migration", "no file names one for a release, so this is the likeliest")
         return
     switch = next((name for name in sorted(source.reads) if re.fullmatch(r"(?:RUN|AUTO)_MIGRAT(?:IONS|E)", name)), "")
     why = "none was found, and the database starts empty; the program may migrate it at its start"

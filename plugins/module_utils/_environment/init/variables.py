@@ -66,7 +66,7 @@ def _for_production(draft: Draft, name: str, value: str) -> str:
         other = ""
     choice = f"{{{{ '{value}' if slipway_environment == 'local' else '{other}' }}}}"
     draft.item.setdefault("variables", {})[str(name)] = choice
-    why = f"{other or 'no text'} is for production; the inventory's item gives {value} to local alone, so change both"
+    why = f"{value} is for development, so the inventory's item gives it to local alone, and this value to others"
     draft.guess((*CONTAINER, "variables", name), name, why)
     return other
 

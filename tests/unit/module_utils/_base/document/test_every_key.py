@@ -171,6 +171,8 @@ def score(folder: Path, text: str) -> Outcome:
     own = next(each for name, each in info.services.items() if name != "herald")
     found = [info.builds, info.resources, info.route_limits, own["objectives"], own["verify"], own["login"]]
     found.append(questions.read(loaded(text)["metadata"]))
+    # The result has the questions, so their warning must not count as the message about an edit.
+    info = dataclasses.replace(info, warnings=[text for text in info.warnings if "has open questions" not in text])
     found.append(watch.read(folder / "score.yaml", True).synced)
     if "mongodb" in text:  # its manifests need the company's login
         return [*found, own["replicas"], own["routes"], validated(folder)], info.warnings

@@ -198,6 +198,7 @@ def test_files_for_production_come_first(tmp_path, files, command):
         ({"Dockerfile": "FROM python\nCMD ./go\n", "go": "#!/bin/sh\nserve --port 5000\n"}, "targetPort: 5000"),
         ({"Dockerfile": ENTRY, "begin.sh": "mkdir /app/attachments"}, "/app/attachments:"),
         (compose(db={"image": "postgres"}) | {"manage.py": ""}, "migrate:"),
+        (compose(db={"image": "postgres"}) | {"Dockerfile": ENTRY, "begin.sh": "[ $A_ENV ]\nk migrate"}, "[k, migrate]"),
     ],
 )
 def test_a_guess_is_marked_in_the_file_and_in_the_output(tmp_path, files, line):
