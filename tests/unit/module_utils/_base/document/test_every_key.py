@@ -101,6 +101,7 @@ metadata:
   name: hello
   slipway:
     startupProbe: {tcpSocket: {port: 80}}
+    readOnlyRootFilesystem: false
     questions: [{topic: data, question: Last, evidence: made, answers: [{if: lasts, add: {}, do: mount}]}]
 containers: {web: {image: "."}}
 """
