@@ -89,7 +89,9 @@ def choose(groups: Sequence[Group], proxies: Sequence[Proxy]) -> None:
 
 def _may_be_front(group: Group, has_source: bool) -> bool:
     """Beside a program that is built here, a ready-made image is one of its helpers."""
-    return bool(group.draft.source.below) or (not has_source and images.known(group.main["image"]).kind != images.SERVER)
+    if group.draft.source.below:
+        return True
+    return not has_source and images.known(group.main["image"]).kind != images.SERVER
 
 
 def _rank(group: Group, groups: Sequence[Group]) -> tuple[int, ...]:

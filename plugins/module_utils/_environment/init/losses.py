@@ -20,7 +20,8 @@ _DESTROYS = re.compile(
 )
 _SEEDS = re.compile(r"(?i)(?<![a-z])(?:seeds?|seeder|loaddata|fixtures)(?![a-z])")
 _IN_THE_SOURCE = re.compile(
-    r"ddl-auto\s*[=:]\s*create|hbm2ddl\.auto\s*[=:]\s*create|\.drop_all\(|\bsync\(\{\s*force:\s*true|dropSchema:\s*true",
+    r"ddl-auto\s*[=:]\s*create|hbm2ddl\.auto\s*[=:]\s*create|\.drop_all\("
+    r"|\bsync\(\{\s*force:\s*true|dropSchema:\s*true",
 )
 _LEAVE_OUT = Answer("No")
 _HARMLESS = "Yes, it keeps the data"

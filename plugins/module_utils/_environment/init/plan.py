@@ -74,9 +74,9 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
 
 
 def _hide_passwords(draft: Draft) -> None:
-    public = partial(_public, draft.project)
-    draft.questions = [replace(asked, text=public(asked.text), evidence=public(asked.evidence)) for asked in draft.questions]
-    draft.guesses = [replace(guess, what=public(guess.what), why=public(guess.why)) for guess in draft.guesses]
+    hide = partial(_public, draft.project)
+    draft.questions = [replace(asked, text=hide(asked.text), evidence=hide(asked.evidence)) for asked in draft.questions]
+    draft.guesses = [replace(guess, what=hide(guess.what), why=hide(guess.why)) for guess in draft.guesses]
 
 
 def _answer(draft: Draft, ask: Ask) -> None:

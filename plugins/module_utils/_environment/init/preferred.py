@@ -49,7 +49,8 @@ def _stands_alone(folder: Folder, file: str, usual: list[str]) -> bool:
 
 def _parts(services: dict[str, Data]) -> set[str]:
     """Return the types of the resources, and "build" if something is built."""
-    return {"build" if "build" in each else images.known(each.get("image", "")).type for each in services.values()} - {""}
+    parts = {"build" if "build" in each else images.known(each.get("image", "")).type for each in services.values()}
+    return parts - {""}
 
 
 def _only_develops(folder: Folder, usual: list[str]) -> bool:
