@@ -436,7 +436,7 @@ INIT = Verb(
     "write score.yaml for an application, from its compose file, Dockerfile, Procfile or source",
     {
         "name": Option("NAME", "the service's name, or the prefix of several; by default that of the folder"),
-        "file": Option("FILE,...", "read these compose files instead of the usual ones", "f"),
+        "file": Option("FILE,...", "read these compose files, or this one of Fly or Kamal", "f"),
         "dockerfile": Option("FILE", "build with this file"),
         "profile": Option("NAME,...", "also take the services of these profiles"),
         "keep": Option("NAME,...", "run these services of the compose file from their ready-made images"),

@@ -20,11 +20,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     commands,
     compose,
     connections,
+    declarations,
     dockerfile,
     exposure,
     images,
     interpolation,
     keys,
+    leftovers,
     losses,
     mounts,
     preferred,
@@ -36,6 +38,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     workers,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
@@ -68,26 +71,33 @@ class Choices:
 
 
 def describe(project: Project, choices: Choices) -> list[Draft]:
-    files = list(choices.files) or preferred.compose_files(project)
+    declared = declarations.read(project, choices.files, bool(choices.profiles))
+    files = [file for file in choices.files if not declarations.is_one(file)] or preferred.compose_files(project)
     if choices.profiles and not files:
         raise InvalidInput(f"{project.folder.root} has no compose file; name one by --file, or leave --profile out")
     found = compose.read(project.folder, files, choices.profiles, project.hidden) if files else compose.Application()
-    for name in (name for name in (*choices.keep, *choices.skip) if name not in found.services):
+    known = {*found.services, *declared.services}
+    for name in (name for name in (*choices.keep, *choices.skip) if name not in known):
         raise InvalidInput(
-            f"there is no service `{name}`; {did_you_mean(name, found.services) or 'leave the option out'}",
+            f"there is no service `{name}`; {did_you_mean(name, known) or 'leave the option out'}",
         )
+    found = declarations.joined(project, declared, found, [*choices.keep, *choices.skip])
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     kinds = _kinds(project, found, choices)
     groups = _groups(project, found, kinds, choices, name)
     project.absent = _absent(found, kinds)
-    _prepare(project, found, kinds, groups)
+    own = declarations.for_each(declared, groups)
+    _prepare(project, found, kinds, own)
     users = Counter(source for group in groups for source in mounts.named(group.main))
     for group in groups:
-        _connect(group, len(groups) == 1)
+        declarations.connect(group, own[group])
+        _connect(group, len(groups) == 1 or bool(own[group].services))
         service.describe(group, found, users)
+        declarations.finish(group, own[group])
         losses.withhold(group.draft)
         production.describe(group.draft)
+        leftovers.check(group)
     drafts = [group.draft for group in groups]
     workers.ask(drafts)
     _share(project, drafts)
@@ -96,12 +106,14 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
     return drafts
 
 
-def _prepare(project: Project, found: compose.Application, kinds: dict[str, str], groups: Sequence[Group]) -> None:
+def _prepare(project: Project, found: compose.Application, kinds: dict[str, str], own: dict[Group, Declared]) -> None:
     """Find the images, the ports and the front, on which the variables of all services depend."""
+    groups = list(own)
     proxies = [exposure.proxy(project.folder, name, found) for name, kind in kinds.items() if kind == images.PROXY]
     for group in groups:
         group.serves = group.serves or _is_behind(group, proxies, groups)
         _read_procfile(group, bool(found.services))
+        declarations.prepare(group, own[group])
         service.prepare(group)
     exposure.choose(groups, proxies)
 
@@ -374,8 +386,7 @@ def _whole_folder(project: Project, found: compose.Application, choices: Choices
     file = choices.dockerfile or source.first(*preferred.DOCKERFILES)
     build = {"context": ".", **({"dockerfile": file} if file else {})}
     if not found.services:
-        addons = re.search(r'"addons"\s*:\s*\[[^\]]*', source.text("app.json"))
-        project.servers += connections.needed(draft, addons[0] if addons else "")
+        project.servers += connections.needed(draft)
     return Group(draft, {"build": build}, serves=True)
 
 

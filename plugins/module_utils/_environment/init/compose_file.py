@@ -27,7 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 Data = dict[str, Any]
 SCHEMA = Path(__file__).with_name("compose-spec") / "compose-spec.json"
 _TAGS = ("!reset", "!override")
-_QUOTED = re.compile(r"(?<=alias )'.*'|(?<=anchor )'.*'|(?<=handle )'.*'|(?<=the tag )\S+|`!\S+`|`.*`(?= is not)")
+QUOTED = re.compile(r"(?<=alias )'.*'|(?<=anchor )'.*'|(?<=handle )'.*'|(?<=the tag )\S+|`!\S+`|`.*`(?= is not)")
 """A password that begins with `*` or `!` is taken for a name, which the message would show."""
 _KINDS = {"object": "a map of keys", "array": "a list"}
 
@@ -49,7 +49,7 @@ def read(folder: Folder, file: str, base: str, values: Mapping[str, str], hidden
     """Return each document of a file. ``base``: the folder from which its paths count. ``values``: those of .env."""
     documents, problems = parse_all(folder.text(file), file, APPLICATION, _TAGS)
     if problems:
-        raise refuse([replace(each, message=_QUOTED.sub("(not shown)", each.message)) for each in problems])
+        raise refuse([replace(each, message=QUOTED.sub("(not shown)", each.message)) for each in problems])
     return [_layer(document, base, values, hidden) for document in documents]
 
 

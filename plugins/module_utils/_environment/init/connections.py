@@ -20,7 +20,6 @@ class _Kind:
     schemes: str
     prefixes: str
     drivers: str
-    addons: str
 
 
 _SQL = "DATABASE DB SQLALCHEMY_DATABASE SPRING_DATASOURCE"
@@ -28,13 +27,12 @@ KINDS = {
     "postgres": _Kind(
         "postgres|postgresql|postgis|pgsql|psql",
         f"{_SQL} POSTGRES POSTGRESQL PG",
-        "psycopg2?|asyncpg|pg|pgx|lib/pq|postgres(ql)?",
-        "postgres",
+        "psycopg2?|asyncpg|pg|pgx|lib/pq|postgres(ql)?|postgrex",
     ),
-    "mysql": _Kind("mysql2?|mariadb", f"{_SQL} MYSQL MARIADB", "(py)?mysql(client|2)?|mariadb", "jawsdb|cleardb"),
-    "redis": _Kind("rediss?|valkey", "REDIS VALKEY SPRING_DATA_REDIS", "(io)?redis|rq|sidekiq|bull(mq)?", "redis"),
-    "amqp": _Kind("amqps?|pyamqp", "RABBITMQ RABBIT AMQP CLOUDAMQP SPRING_RABBITMQ", "pika|amqp(lib|091)?", "amqp"),
-    "s3": _Kind("(?!)", "S3 MINIO AWS AWS_S3", "(?!)", "bucketeer"),
+    "mysql": _Kind("mysql2?|mariadb", f"{_SQL} MYSQL MARIADB", "(py)?mysql(client|2)?|mariadb"),
+    "redis": _Kind("rediss?|valkey", "REDIS VALKEY SPRING_DATA_REDIS", "(io)?redis|rq|sidekiq|bull(mq)?"),
+    "amqp": _Kind("amqps?|pyamqp", "RABBITMQ RABBIT AMQP CLOUDAMQP SPRING_RABBITMQ", "pika|amqp(lib|091)?"),
+    "s3": _Kind("(?!)", "S3 MINIO AWS AWS_S3", "(?!)"),
 }
 _LACKING = {
     "MongoDB": "mongoose|(py)?mongo(db|engine)?|motor|mongoid",
@@ -86,11 +84,11 @@ def role(name: str, prefix: str) -> str:
 def server_at(draft: Draft, host: str, scheme: str = "") -> Server | None:
     """A program outside compose finds a server at localhost. Its scheme then tells which."""
     servers = draft.project.servers
-    typed = [each for each in servers if re.fullmatch(KINDS[each.type].schemes, scheme) and _is_local(host)]
+    typed = [each for each in servers if re.fullmatch(KINDS[each.type].schemes, scheme) and is_local(host)]
     return next(iter([*(each for each in servers if host in each.hosts), *typed]), None)
 
 
-def _is_local(host: str) -> bool:
+def is_local(host: str) -> bool:
     return host in _LOCAL or bool(MARK.fullmatch(host))
 
 
@@ -168,7 +166,7 @@ def _families(draft: Draft, given: Mapping[str, str]) -> dict[str, Server]:
         host = url["host"] if url else value.partition(":")[0]
         if parts and (server := server_at(draft, host, url["scheme"] if url else "")):
             found[parts[1]] = server
-        elif parts and not _is_local(host):
+        elif parts and not is_local(host):
             elsewhere.add(parts[1])
     servers = sorted(draft.project.servers, key=lambda each: (not draft.uses(each), each not in found.values()))
     alone = len({each.name for each in draft.project.peers.values()}) < 2
@@ -262,14 +260,14 @@ def _help_drivers(draft: Draft, server: Server) -> None:
         draft.variables.setdefault("RQ_REDIS_URL", draft.output(server, "uri"))
 
 
-def needed(draft: Draft, addons: str) -> list[Server]:
-    """Without a compose file: the servers for which the source has both a driver and a variable, or an add-on."""
+def needed(draft: Draft) -> list[Server]:
+    """Without a compose file: the servers for which the source has both a driver and a variable."""
     found: dict[str, Server] = {}
     for kind, each in KINDS.items():
         name = {"redis": "redis", "amqp": "broker", "s3": "bucket"}.get(kind, "db")
         roles = {role(variable, prefix) for prefix in each.prefixes.split() for variable in draft.source.reads}
         read = roles & {"uri", "host"} or draft.source.needs("spring-boot|dj.database.url")
-        if (read and draft.source.needs(each.drivers)) or re.compile(each.addons).search(addons):
+        if read and draft.source.needs(each.drivers):
             found.setdefault(name, Server(name, kind))
     for name in [name for name, drivers in _LACKING.items() if draft.source.needs(drivers)]:
         draft.ask("", name, "the source has its driver, but the platform has no such resource", EXISTING)

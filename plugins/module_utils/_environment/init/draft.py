@@ -69,7 +69,8 @@ class Server:
 class Project:
     """All that the services of an application share. ``peers``: each service by its host names.
 
-    ``absent``: the same for those of the compose file that are left out.
+    ``absent``: the same for those of the compose file that are left out. ``secrets``: the variables that a file
+    declares to be secret. ``tests``: the command for the tests, if a file names one.
     """
 
     folder: Folder
@@ -78,6 +79,8 @@ class Project:
     servers: list[Server] = field(default_factory=list)
     peers: dict[str, Draft] = field(default_factory=dict)
     absent: dict[str, str] = field(default_factory=dict)
+    secrets: set[str] = field(default_factory=set)
+    tests: str = ""
 
 
 @dataclass(eq=False)

@@ -192,6 +192,7 @@ def _is_data(draft: Draft, source: str, item: Data) -> bool:
 
 
 def _keep(draft: Draft, name: str, target: str, item: Data, more: Data) -> None:
+    more = more | ({"params": {"size": item["size"]}} if "size" in item else {})
     mount: Data = {"source": f"${{resources.{draft.resource(name, {'type': 'volume', **more})}}}"}
     mount |= {"readOnly": True} if item.get("read_only", "").lower() == "true" else {}
     mount |= {"path": path} if (path := item.get("volume", {}).get("subpath")) else {}

@@ -12,6 +12,10 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import dete
 
 _IN_URL = re.compile(r"://[^\s/:@]*:(?P<password>[^\s]+)@|://(?P<token>[\w.~-]{16,})@")
 _SETTING = re.compile(r"([A-Za-z][\w.-]{0,80})[\"']?\s?[=:]\s?[\"']?(?![/$<{%])([^\s\"';&,]+)")
+_PATH = re.compile(
+    r"(?:\.{1,2}|/(?:run|etc|var|mnt|opt|home|usr|app|vault|secrets?|certs?|keys?|config))/[\w./-]+"
+    r"|[\w./-]*/[\w-]+\.(?:pem|key|crt|json|txt|p12|jks)",
+)
 _WEAK = re.compile(r".{1,5}|[a-z]{1,8}")  # such a text may be a part of another by chance
 
 MARK = re.compile("\ue000(\\w+)\ue001")
@@ -26,9 +30,14 @@ def unmarked(text: str) -> str:
     return MARK.sub(r"${\1}", text)
 
 
+def is_path(value: str) -> bool:
+    """Tell the place of a file from a password that begins with a slash."""
+    return bool(_PATH.fullmatch(value))
+
+
 def is_named(name: str, value: str = "?") -> bool:
     """Tell whether a variable may hold a password by its name. "?" is a value that is not known."""
-    return detector.suspected(name, None if value == "?" else value)
+    return not is_path(value) and detector.suspected(name, None if value == "?" else value)
 
 
 @dataclass

@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import inputs, service_info
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, promotion, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Guess, Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
@@ -32,7 +32,7 @@ class Plan:
 
     ``edit``: the inventory's file and its new text. ``by_hand``: the items that could not be added to it.
     ``secrets``: service and name of each that people must set. ``public``: the services with a route.
-    ``questions``, ``guesses``: each with its service.
+    ``questions``, ``guesses``: each with its service. ``tests``: how each service can pass the gate `tested`.
     """
 
     new: dict[Path, str]
@@ -45,6 +45,7 @@ class Plan:
     public: list[str]
     questions: list[tuple[str, Question]]
     guesses: list[tuple[str, Guess]]
+    tests: list[str]
 
 
 Ask = Callable[[str, Question], Answer | None]
@@ -114,6 +115,7 @@ def _plan(project_dir: Path, environment: Path | None, project: Project, drafts:
         _routed(same),
         _questions(same),
         _guesses(same),
+        promotion.advice(same),
     )
 
 

@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import APPLICATION, read_json
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, prisma
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, TARGET_PORT, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
@@ -182,6 +182,8 @@ def _node(draft: Draft, _port: int) -> _Recipe:
         read_json(source.folder.text(file), "the file", APPLICATION)
     named = source.text(source.first(".nvmrc", ".node-version")) or str(package(source).get("engines", ""))
     base = _IMAGES["node"].format(_version(draft, named, r"(?:\Av?|'node': '[~^]?)([0-9]{2})\b"))
+    if prisma.read(source):
+        base = base.removesuffix("-slim")  # its engines need OpenSSL
     is_berry = "__metadata:" in source.text("yarn.lock") or source.first(".yarnrc.yml")
     immutable = "--immutable" if is_berry else "--frozen-lockfile"
     tool, install = {
@@ -193,6 +195,7 @@ def _node(draft: Draft, _port: int) -> _Recipe:
         draft.ask("", "package.json", _UNLOCKED, "run `npm install`, commit its lock file, and write `RUN npm ci`")
     # An installation may run the package's own scripts, which need the source.
     plain = tool == "npm" and not own.keys() & {"postinstall", "prepare"} and "workspaces" not in package(source)
+    plain = plain and not prisma.read(source)
     plain = plain and not source.first("npm-shrinkwrap.json", ".npmrc", "prisma") and '"file:' not in source.packages
     install += " --omit=dev" if plain and "build" not in own else ""
     lines = [
@@ -200,6 +203,7 @@ def _node(draft: Draft, _port: int) -> _Recipe:
         *(["ENV YARN_NODE_LINKER=node-modules"] if is_berry and tool == "yarn" else []),  # Node finds no others
         *(["COPY package*.json ./", f"RUN {install}", "COPY . ."] if plain else ["COPY . .", f"RUN {install}"]),
     ]
+    lines += prisma.build_steps(source, f"{own.get('postinstall')} {own.get('prebuild')} {own.get('build')}")
     lines += [f"RUN {tool} run build"] if "build" in own else []
     if "build" in own and (site := _site(draft, own)):
         why = f"the build seems to make a static site in {site}, so the Containerfile starts nginx and no program"

@@ -7,7 +7,7 @@ from __future__ import annotations
 import math
 import re
 
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, images
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, images, known_probes
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import place
@@ -80,6 +80,8 @@ def drain(draft: Draft, service: Data, most: int) -> Data:
 
 def probe(draft: Draft, check: Data) -> Data:
     """Return the probe for a healthcheck, or {}."""
+    if "request" in check:
+        return _of_a_request(draft, check["request"])
     test = check.get("test") or ["NONE"]
     kind, *words = ["CMD-SHELL", test] if isinstance(test, str) else listed(test)
     if check.get("disable", "").lower() == "true" or kind == "NONE" or not words:
@@ -101,6 +103,16 @@ def probe(draft: Draft, check: Data) -> Data:
         port = int(named) if named.isdecimal() else usual
         return {"httpGet": {"path": found["path"] or "/", "port": port, **({"scheme": "HTTPS"} if secure else {})}}
     return {"exec": {"command": ["sh", "-c", line] if kind == "CMD-SHELL" else words}}
+
+
+def _of_a_request(draft: Draft, request: Data) -> Data:
+    """Fly, Kamal and Dokku declare a request instead of a command."""
+    port = request["port"] or next((number for number, _ in draft.listens), 0)
+    if not port or commands.has_password(draft, [request["path"]]):
+        line = "readinessProbe: {httpGet: {path: /PATH, port: PORT}}"
+        draft.ask("", "the check", "has no known port, or has a password", line)
+        return {}
+    return {"httpGet": request | {"port": port}}
 
 
 def probes(draft: Draft, service: Data) -> None:
@@ -133,13 +145,5 @@ def probes(draft: Draft, service: Data) -> None:
 
 
 def _usual(draft: Draft) -> Data:
-    """Return the probe that a framework always answers."""
-    source, path = draft.source, ""
-    if source.needs("spring-boot-starter-actuator"):
-        moved = any(map(source.mentions, ("management.server", "base-path", "context-path", "management:")))
-        path = "" if moved or source.needs("spring-boot-starter-security") else "/actuator/health"
-    elif source.mentions('get "up" => "rails/health#show"'):
-        path = "/up"
-    elif images.name_of(draft.image.base) == "nginx-unprivileged":
-        path = "/"
-    return {"httpGet": {"path": path, "port": draft.listens[0][0]}} if path and draft.routed else {}
+    path = known_probes.path(draft) if draft.routed else ""
+    return {"httpGet": {"path": path, "port": draft.listens[0][0]}} if path else {}

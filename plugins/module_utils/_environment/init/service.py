@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     commands,
     compose,
     mounts,
+    prisma,
     recipes,
     running,
     scripts,
@@ -211,7 +212,7 @@ def _procfile(group: Group) -> None:
 
 def _finish(draft: Draft, main: Data) -> None:
     kinds = {each["type"] for each in draft.resources.values()}
-    if kinds & {"postgres", "mysql"} and "migrate" not in draft.ours:
+    if kinds & {"postgres", "mysql"} and "migrate" not in draft.ours and not prisma.migrate(draft):
         _usual_migration(draft)
     mounted = [each for each in draft.resources.values() if each["type"] == "volume" and "class" not in each]
     for process in draft.ours.get("processes", {}).values() if mounted else ():

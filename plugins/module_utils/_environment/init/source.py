@@ -18,13 +18,14 @@ LANGUAGES = {
     "Ruby": ("Gemfile",),
     "PHP": ("composer.json", "index.php"),
     "Go": ("go.mod",),
+    "Elixir": ("mix.exs",),
     "Java": ("pom.xml", "build.gradle", "build.gradle.kts"),
     "Python": ("requirements.txt", "pyproject.toml", "Pipfile", "requirements.lock"),
     "Node": ("package.json",),
     "static": ("index.html", "public/index.html", "site/index.html"),
 }
 """The files that show a language. The first one counts: others use package.json for their assets."""
-_CODE = re.compile(r"(?!.*[._-](?:test|spec|min)\.).*\.(?:py|[cm]?[jt]sx?|go|java|kt|cs|rb|php|properties|prisma)")
+_CODE = re.compile(r"(?!.*[._-](?:test|spec|min)\.).*\.(?:py|[cm]?[jt]sx?|go|java|kt|cs|rb|exs|php|properties|prisma)")
 _INTERPRETED = re.compile(r"#!.*\b(?:node|python)")
 _SETTINGS = re.compile(r"(?:.*/)?(?:config|resources)/.*\.ya?ml|(?:.*/)?(?=[^/]*env)[^/]*(?:example|sample)[^/]*")
 _VARIABLE = re.compile(r"(?m)(?:[\"'`]|\$\{|[eE]nv\.|^(?:export )?(?=\w+=))([A-Z][A-Z0-9_]{2,60})\b")

@@ -49,7 +49,8 @@ def carried(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
     for name in [name for name in given if not VARIABLE.fullmatch(name) or name == BINDING_VARIABLE]:
         draft.ask(place(name), "a variable", "Kubernetes or the platform refuses its name", "another name")
     given = {name: value for name, value in given.items() if VARIABLE.fullmatch(name) and name != BINDING_VARIABLE}
-    connected = connections.replaced(draft, given)
+    paths = {name: escaped(value) for name, value in given.items() if _is_a_path(draft, name, value)}
+    connected = connections.replaced(draft, given) | paths
     given = {name: _for_production(draft, name, value) for name, value in given.items()}
     texts = {name: connected.get(name) or _value(draft, name, value) for name, value in given.items()}
     return {name: _filled(draft, name, text) for name, text in texts.items()}
@@ -71,13 +72,19 @@ def _for_production(draft: Draft, name: str, value: str) -> str:
     return other
 
 
+def _is_a_path(draft: Draft, name: str, value: str) -> bool:
+    """A program opens such a value. Given the secret itself, it would fail, and log that as a missing file."""
+    is_of_a_secret = passwords.is_named(name) or name.endswith(("_FILE", "_PATH"))
+    return value in draft.container.get("files", {}) or (is_of_a_secret and passwords.is_path(value))
+
+
 def _value(draft: Draft, name: str, value: str) -> str:
     if _RANDOM.fullmatch(name):
         if place(name):
             why = "gets a generated value in each environment"
             draft.note(place(name), name, why, "class: own in its resource, to set the value that you have")
         return f"${{resources.{draft.resource(name, {'type': 'secret'})}.value}}"
-    if passwords.is_named(name, value) or draft.project.hidden.are_in(value):
+    if name in draft.project.secrets or passwords.is_named(name, value) or draft.project.hidden.are_in(value):
         return draft.secret(name)
     return _own_address(draft, name, value) or _address(draft, name, value) or escaped(value)
 

@@ -109,6 +109,7 @@ def _notes(found: plan.Plan, environment: str) -> Iterator[str]:
         "Set these secrets; their values were not copied:": secrets,
         "Check before you deploy:": list(_listed([each for each in found.notes if each.matters])),
         "Not carried over, or changed:": list(_listed([each for each in found.notes if not each.matters])),
+        "Before a promotion: the gate `tested` asks for a test result.": [f"  {line}" for line in found.tests],
         "init only reads files, so it may have missed something. Ask yourself:": _UNSEEN if found.new else [],
     }
     return (line for title, lines in parts.items() if lines for line in ("", title, *lines))

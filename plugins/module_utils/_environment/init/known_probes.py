@@ -1,0 +1,50 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the path at which a program tells its health, if no file declares a check."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
+
+_HEALTH = r"/(?:api/)?(?:readyz?|healthz?|health[_-]?check|up)/?"
+_AT_THE_TOP = re.compile(
+    rf"""(?m)^\s*@?(?:app|http|mux|r|e|router|fastify)\.(?:get|Get|GET|route|Handle|HandleFunc|MapHealthChecks)"""
+    rf"""\(\s*["'](?:GET )?({_HEALTH})["']""",
+)
+_STARTS_THE_SERVER = re.compile(r"\b(?:FastAPI|Flask|express|ListenAndServe|gin\.Default|echo\.New|CreateBuilder)\(")
+_MOUNTS_BELOW = re.compile(r"StripPrefix|\.Route\(|\.Mount\(|PathPrefix\(|Router\(\)|DispatcherMiddleware")
+_IN_FILES = {
+    "config/routes.rb": r"""(?m)^  ?get ["']/?([\w/-]+)["'](?: =>|, to:) ["']rails/health#show""",
+    "bootstrap/app.php": r"""\bhealth: ["']/([\w/-]+)["']""",
+}
+
+
+def path(draft: Draft) -> str:
+    """Return the path, or "". One that the program's own code shows is marked as a guess."""
+    if images.name_of(draft.image.base) == "nginx-unprivileged":
+        return "/"
+    if certain := _of_a_framework(draft.source):
+        return certain
+    for file, text in draft.source.code.items():
+        route = _AT_THE_TOP.search(text)
+        if route and _STARTS_THE_SERVER.search(text) and not _MOUNTS_BELOW.search(text):
+            why = f"{file} has the route {route[1]}; it must answer without a login"
+            draft.guess((*CONTAINER, "readinessProbe"), "the probe", why)
+            return route[1]
+    return ""
+
+
+def _of_a_framework(source: Source) -> str:
+    if source.needs("spring-boot-starter-actuator"):
+        moved = any(map(source.mentions, ("management.server", "base-path", "context-path", "management:")))
+        return "" if moved or source.needs("spring-boot-starter-security") else "/actuator/health"
+    if source.needs("quarkus-smallrye-health"):
+        return "" if any(map(source.mentions, ("root-path", "quarkus.management"))) else "/q/health/ready"
+    if source.mentions('get "up" => "rails/health#show"'):
+        return "/up"
+    declared = (re.compile(pattern).search(source.code.get(file, "")) for file, pattern in _IN_FILES.items())
+    return next((f"/{route[1]}" for route in declared if route), "")

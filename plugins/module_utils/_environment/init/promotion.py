@@ -1,0 +1,42 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Say what the gate `tested` will ask for, before the first promotion is refused."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, recipes
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft
+
+
+def advice(drafts: Sequence[Draft]) -> list[str]:
+    return [line for draft in drafts for line in _of_a_service(draft)]
+
+
+def _of_a_service(draft: Draft) -> list[str]:
+    declared_tests = draft.project.tests
+    smoke = "metadata.slipway.smoke: {command: [PROGRAM, check]}, which runs in a pod with the service's resources"
+    if not draft.source.below:
+        return [f"{draft.name}: add {smoke}"]
+    is_shown = declared_tests and not commands.has_password(draft, [declared_tests])
+    tests = declared_tests if is_shown else _usual_tests(draft)
+    return [
+        f"{draft.name}: add `RUN {tests}` to the build, and metadata.slipway.build: {{tests: unit}}",
+        f"  a build has no database; for tests that need one, add {smoke}",
+    ]
+
+
+def _usual_tests(draft: Draft) -> str:
+    source = draft.source
+    ways = {
+        "bin/rails test": source.first("bin/rails"),
+        "php artisan test": source.first("artisan"),
+        "go test ./...": source.language == "Go",
+        "mvn test": source.first("pom.xml"),
+        "sh gradlew test": source.first("gradlew"),
+        "pytest": source.needs("pytest"),
+        "python manage.py test": source.first("manage.py"),
+        "npm test": "test" in recipes.scripts(source),
+    }
+    return next((command for command, fits in ways.items() if fits), "YOUR-TESTS")
