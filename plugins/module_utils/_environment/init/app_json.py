@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, connections, declared, entry
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared, Need, Scale
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note
@@ -73,6 +74,8 @@ def is_in(folder: Folder) -> bool:
 
 def read(folder: Folder) -> Declared:
     top, result = Entry(entry.words_of(folder.text(NAME), NAME), f"{NAME}:1"), Declared([NAME])
+    if top.value is None:
+        raise InvalidInput(f"{NAME} is empty; restore it, or remove it")
     result.additions["environment"] = {}
     for name, variable in top["env"].named().items():
         _variable(name, variable, result)

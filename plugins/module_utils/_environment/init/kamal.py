@@ -76,7 +76,7 @@ def usual(folder: Folder) -> str:
         return ""
     destinations = [file for file in folder.files if re.fullmatch(r"config/deploy\.[\w-]+\.yml", file)]
     text = folder.text(NAME)
-    if not destinations and not re.search(r"\b(?:service|servers)\b", text):
+    if text.strip() and not destinations and not re.search(r"\b(?:service|servers)\b", text):
         return ""
     only = destinations[0] if len(destinations) == 1 and not re.search(r"(?m)^servers:", text) else NAME
     return folder.first("config", "deploy.production.yml", "deploy.prod.yml") or only

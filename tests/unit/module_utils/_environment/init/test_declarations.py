@@ -310,6 +310,8 @@ def test_files_as_editors_save_them(tmp_path, file):
         ("fly.toml", f'[env]\nA = "{PASSWORD}\n', "fly.toml:2:"),
         ("fly.toml", f'[http_service]\ninternal_port = "{PASSWORD}"\n', "fly.toml:2: http_service.internal_port"),
         ("fly.toml", "# nothing", "is empty"),
+        ("app.json", "", "is empty"),
+        ("config/deploy.yml", "", "neither"),
         ("fly.toml", "a = " + "[" * 5000 + "]" * 5000, "nested"),
         ("fly.toml", "a." * 100_000 + "a = 1", "nested"),
         ("fly.toml", '[build]\ndockerfile = "../Dockerfile"', "inside"),
