@@ -74,8 +74,12 @@ _POD_FIELDS = (
     *("runtimeClassName", "schedulerName", "securityContext", "setHostnameAsFQDN", "shareProcessNamespace"),
     *("subdomain", "terminationGracePeriodSeconds"),
 )
+_OF_TOLERATIONS = {
+    "operator": ("Equal", "Exists", "Gt", "Lt"),
+    "effect": ("NoSchedule", "PreferNoSchedule", "NoExecute"),
+}
 _OF_WORKLOAD: Rules = {
-    ("spec", "template"): _TEMPLATE,
+    **_rules(_TEMPLATE, ("spec",), "template", *_POD_FIELDS),
     ("spec", "replicas"): _SIZE,
     **_rules(_SELECTOR, ("spec",), "serviceName", "volumeClaimTemplates"),
 }
@@ -197,6 +201,9 @@ def _wrong_field(path: Path, value: Any) -> str:
     is_list = path[1] == ITEM if len(path) > 1 else isinstance(value, list)
     if value is not None and is_list != (path[0] in _POD_LISTS):
         return f"{path[0]} takes {'no list' if is_list else 'a list, such as [{...}]'}"
+    choices = _OF_TOLERATIONS.get(path[-1], ()) if path[0] == "tolerations" else ()
+    if choices and value and value not in choices:
+        return f"write one of {', '.join(choices)}"
     return ""
 
 

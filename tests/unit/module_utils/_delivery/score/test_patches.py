@@ -149,6 +149,8 @@ def test_no_accepted_patch_changes_images_names_selectors_or_pod_security(item):
         ({"target": {"kind": "Deployment"}, "merge": {"spec": {"template": {"spec": {"a": 1}}}}}, "write kind: Pod"),
         ({"target": {"kind": "Pod"}, "merge": {"spec": {"nodeselector": {"pool": "a"}}}}, "nodeSelector"),
         ({"target": {"kind": "Pod"}, "merge": {"spec": {"tolerations": {"key": "a"}}}}, "takes a list"),
+        ({"target": {"kind": "Pod"}, "merge": {"spec": {"tolerations": [{"key": "a", "effect": "Never"}]}}}, "NoExecute"),
+        ({"target": {"kind": "Deployment"}, "merge": {"spec": {"nodeSelector": {"pool": "a"}}}}, "write kind: Pod"),
         ({"target": {"kind": "Pod"}, "merge": {"spec": {"automountServiceAccountToken": True}}}, "pod security"),
         ({"target": {"kind": "Pod"}, "merge": nested(["spec", "containers", "[]", "env", "[]", "value"], 1)}, "quotes"),
         ({"target": {"kind": "Pod"}, "merge": nested(["spec", "volumes", "[]", "$patch"], "delete")}, "write null"),
