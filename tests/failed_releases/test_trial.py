@@ -46,7 +46,7 @@ def deploy(tmp_path_factory):
         tags = ["--tags", ROLES] if (STATE / "kubeconfig").exists() else []
         services = [{"name": "stranger", "source": str(folder), "replicas": 1}]
         done = WORLD.run("site.yml", *tags, slipway_services=services, observability_profile="off")
-        print(done.stdout[-5000:])
+        print(done.stdout[-9000:])
         return done
 
     return run
@@ -54,8 +54,9 @@ def deploy(tmp_path_factory):
 
 def fixes(output):
     """Return the lines for score.yaml, as a person would copy them."""
-    blocks = re.findall(r"(?m)^( *)\S.*[sS]et in score.yaml:\n((?:\1 +\S.*\n)+)", output)
-    return [yaml.safe_load(textwrap.dedent(block)) for _, block in blocks]
+    blocks = re.findall(r"(?m)^( *)(?:S|\S.*, s)et in score.yaml:\n((?:\1 +\S.*\n)+)", output)
+    texts = dict.fromkeys(textwrap.dedent(block) for _, block in blocks)  # Ansible prints an error twice
+    return list(map(yaml.safe_load, texts))
 
 
 def merged(base, *more):

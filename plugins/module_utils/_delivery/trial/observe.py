@@ -29,6 +29,7 @@ Fact = TypeVar("Fact")
 
 _OF_SERVICES = ("service", labels.NEXT, "migration", "process", "cron")
 _SERVING = ("service", labels.NEXT)
+_POSTGRES = labels.matching({labels.NAME: "postgres", labels.COMPONENT: "database"})
 _LOG_LINES, _LINE_LENGTH = 500, 1000
 _MOST_OTHERS = 5
 _FIRST_SIGNAL = 128
@@ -159,7 +160,7 @@ class Trial:
         client, status = self.cluster.client, pod.get("status") or {}
         if not (status.get("podIP") and status.get("startTime")):
             return False
-        for server in client.find(POD, None, labels.matching({labels.NAME: "postgres", labels.MANAGED: "slipway"})):
+        for server in client.find(POD, None, _POSTGRES):
             place = (server["metadata"]["namespace"], server["metadata"]["name"], server["spec"]["containers"][0]["name"])
             if database.has_refused(client.log(*place, lines=_LOG_LINES, since=status["startTime"]), status["podIP"]):
                 return True
