@@ -93,5 +93,6 @@ def test_the_printed_lines_repair_the_service(deploy):
     score = merged(score, writable_root)
     refusing = deploy(score)
     assert "it answers 400 to that name, and 200 to localhost" in refusing.stdout
-    assert deploy(merged(score, *fixes(refusing.stdout))).returncode == 0
-    assert [answer["status"] for answer in WORLD.summary()["answers"]] == [200]
+    serving = deploy(merged(score, *fixes(refusing.stdout)))
+    assert serving.returncode == 0
+    assert re.search(r"stranger +https://stranger.localhost:\d+/ +200 ", serving.stdout)
