@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
 _SETTINGS = re.compile(
     r"(?!.*\.(?:[cm]?[jt]sx?|py|rb|go|php|md)\Z)(?:.*\.)?env(?:\.[\w.-]+)?|\.\w+env"
     r"|\.(?:npm|net|pypi)rc|id_(?:rsa|ecdsa|ed25519)"
-    r"|.*\.(?:ya?ml|json|toml|ini|cfg|conf|properties|pem|key|secret)|.*(?:secret|password|token|_key)s?\.txt",
+    r"|.*\.(?:ya?ml|json|toml|ini|cfg|conf|properties|pem|key|secret)|.*(?:secret|password|token|_key|jwt)s?\.txt|secrets",
 )
 _NOT_FOR_PRODUCTION = re.compile(
     r"(?i)(?<![a-z])(?:examples?|samples?|template|dist|dev|development|tests?|testing|e2e|ci|fixtures?|mocks?|seeds?"
@@ -28,7 +28,9 @@ _NOT_FOR_PRODUCTION = re.compile(
     r"|static|assets|data)(?![a-z])|(?:\A|/)(?:package\.json|score\.yaml|app\.json|fly[^/]*\.toml|deploy[^/]*\.yml)\Z",
 )
 """Files that no program takes its settings from, or whose keys init has turned into secrets."""
-_NAME = re.compile(r"""\s*(?:export |- )?["']?([A-Za-z_][\w.-]{0,60})["']?\s*[=:]\s*(\S.*)""")
+_NAME = re.compile(r"""\s*(?:export |- |//\S+:)?["']?([A-Za-z_][\w.-]{0,60})["']?\s*[=:]\s*(\S.*)""")
+_COMMENT = re.compile(r"\s*(?:[#;]|//(?!\S+:_))")
+"""In .npmrc, the line with a registry's token begins with two slashes."""
 _TELLING = re.compile(r"(?i)pass|pwd|secret|token|key|credential|://\S*@|[A-Za-z0-9_-]{30}")
 _OF_A_DATABASE = re.compile(r"(?i)(?:.*(?:db|database|datasource|postgres|pg|mysql|redis|rabbit)\w*[._]?)?pass\w*")
 _A_WORD = re.compile(r"\W*(?:\w+:)?[A-Za-z_]{,16}[0-9]{,8}\W*")
@@ -78,7 +80,7 @@ def _rules_of_git(text: str) -> tuple[ignore.Rule, ...]:
 def lines_in_force(draft: Draft, file: str, text: str) -> Iterator[Word]:
     """Yield the lines that are no comments, and that no variable of the service replaces."""
     for number, line in enumerate(text.split("\n"), 1):
-        if len(line) > _LONGEST or line.lstrip().startswith(("#", "//", ";")):
+        if len(line) > _LONGEST or _COMMENT.match(line):
             continue
         setting = _NAME.match(line)
         names = [*re.findall(r"\$\{(\w+)", line), *([re.sub(r"\W", "_", setting[1]).upper()] if setting else [])]
@@ -104,6 +106,8 @@ def _has_key(line: str) -> bool:
     setting = _NAME.match(line)
     if setting and _OF_A_DATABASE.fullmatch(setting[1]) and _A_WORD.fullmatch(setting[2]):
         return False
+    if re.search(r":_auth(?:Token)?=[^$]", line):
+        return True
     return bool(detector.shape(line)) or detector.in_text("settings", line) is detector.Level.NAMED
 
 

@@ -19,6 +19,7 @@ CONTAINER = ("containers", "web")
 SLIPWAY = ("metadata", "slipway")
 ROUTE = {"dns": {"type": "dns"}, "web": {"type": "route", "params": {"host": "${resources.dns.host}", "port": "http"}}}
 TARGET_PORT = ("service", "ports", "http")
+_OF_DEVELOPERS = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|test|tests|testing|ci|e2e)(?![a-z])")
 _OURS = ("dns", "web", "env", "login")
 
 
@@ -130,6 +131,19 @@ class Draft:
         """Mark a line of score.yaml, in the file and in the output. A wrong guess must fail loudly; else ask."""
         if all(marked.at != at for marked in self.guesses):
             self.guesses.append(Guess(at, what, why))
+
+    def is_set(self, variable: str) -> bool:
+        return variable in self.variables or variable in self.given
+
+    def is_for_production(self, where: str) -> bool:
+        """Tell whether production reads a file. It reads one for development only if its settings name it."""
+        file = where.rpartition(":")[0]
+        if not _OF_DEVELOPERS.search(file):
+            return True
+        module = ".".join(file.removesuffix(".py").split("/")[-2:])
+        chosen = (self.given | self.variables).get("DJANGO_SETTINGS_MODULE")
+        entries = [text for name, text in self.source.code.items() if name.endswith(("wsgi.py", "asgi.py"))]
+        return module in (chosen or " ".join(entries))
 
     def has(self, *types: str) -> bool:
         return any(resource["type"] in types for resource in self.resources.values())

@@ -14,15 +14,17 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 
 _DESTROYS = re.compile(
     r"(?i)(?<![\w-])(?:flush(?:db|all)?|drop(?:db|_all)?|reset(?:_db)?|(?:re)?fresh|wipe|truncate|purge|destroy"
-    r"|downgrade|recreate_db|schema:load|migrate dev)(?![\w/.=-])"
+    r"|downgrade|recreate_db|schema:load|migrate dev|replant|rollback --all|undo:all|migrate down)(?![\w/.=-])"
     r"|--(?:force-reset|accept-data-loss|drop|fresh|reset)(?![\w-])"
     r"|(?<![a-z])(?:drop|reset)[_-](?:db|database|schema|tables?)\b",
 )
 _SEEDS = re.compile(r"(?i)(?<![a-z])(?:seeds?|seeder|loaddata|fixtures)(?![a-z])")
 _IN_THE_SOURCE = re.compile(
-    r"ddl-auto\s*[=:]\s*create|hbm2ddl\.auto\s*[=:]\s*create|\.drop_all\("
+    r"(?:ddl-auto|hbm2ddl\.auto)\s*[=:]\s*create(?:-drop)?|\.drop_all\("
     r"|\bsync\(\{\s*force:\s*true|dropSchema:\s*true",
 )
+_STORES_UPLOADS = re.compile(r"(?m)^(?:MEDIA_ROOT|UPLOAD_(?:FOLDER|DIR\w*))\s*=|\bmulter(?:\.diskStorage\(|\(\{\s*dest)")
+_NO_COMMAND = "COMMAND-WITHOUT-THAT-STEP"
 _LEAVE_OUT = Answer("No")
 _HARMLESS = "Yes, it keeps the data"
 
@@ -34,12 +36,19 @@ def withhold(draft: Draft) -> None:
     for name, process in list(draft.ours.get("processes", {}).items()):
         words = process.get("command") or process["args"]
         _part(draft, draft.ours["processes"], ("processes", name), f"Should the process {name} run?", words)
-    if draft.ours.get("processes") == {}:
-        del draft.ours["processes"]
+    for name, job in list(draft.ours.get("cron", {}).items()):
+        words = job.get("command") or job["args"]
+        _part(draft, draft.ours["cron"], ("cron", name), f"Should the scheduled job {name} run?", words)
+    for section in ("processes", "cron"):
+        if draft.ours.get(section) == {}:
+            del draft.ours[section]
     _start(draft)
     _seeds(draft)
+    _uploads(draft)
     for where, match in draft.source.lines_with(_IN_THE_SOURCE):
         change = Answer("Yes", do="remove that line, and create the tables in metadata.slipway.migrate")
+        if match[0].startswith("ddl-auto"):
+            change = Answer("Yes", lines((*CONTAINER, "variables", "SPRING_JPA_HIBERNATE_DDL_AUTO"), "update"))
         text = "Does the program empty its database when it starts?"
         draft.question(Topic.DATA, text, f"{where} has `{match[0]}`", Answer("No"), change)
 
@@ -66,11 +75,7 @@ def _start(draft: Draft) -> None:
         return
     is_whole = commands.is_script([*entry, *arguments]) or not arguments
     rest = _harmless_steps(draft, [*entry, *arguments] if is_whole else arguments)
-    if not rest:
-        edit = Answer("No", do="remove that step from the script")
-        why = f"{evidence}, which may destroy data; init can't leave it out, so `local` runs it"
-        draft.question(Topic.DATA, "Should each pod run that step at its start?", why, Answer(_HARMLESS), edit)
-        return
+    rest = rest or _last_step(draft, [*entry, *arguments]) or [_NO_COMMAND]
     # The entry point stays unless it is at fault itself.
     kept_entry = [] if is_whole or _evidence(draft, entry) else entry
     whole = commands.as_written(draft, [*entry, *arguments])
@@ -82,7 +87,20 @@ def _start(draft: Draft) -> None:
             process["command"] = [*of_processes, *process.pop("args")]
     back = Answer(_HARMLESS, lines((*CONTAINER, "command"), whole))
     why = f"{evidence}, which may destroy data, so `command` leaves out that script or step"
-    draft.question(Topic.DATA, "Should each pod run that step at its start?", why, _LEAVE_OUT, back)
+    by_hand = Answer("No", do="write the command that only serves")
+    leave_out = by_hand if rest == [_NO_COMMAND] else _LEAVE_OUT
+    draft.question(Topic.DATA, "Should each pod run that step at its start?", why, leave_out, back)
+
+
+def _last_step(draft: Draft, words: Sequence[str]) -> list[str]:
+    """Return the last line of the script that the command starts, if that is a plain and harmless command."""
+    _, *steps = scripts.reached(draft, words)
+    file = steps[0].where.rpartition(":")[0] if steps else ""
+    own = [step for step in steps if file and step.where.startswith(f"{file}:")]
+    is_plain = own and not re.search(r"\$[@*1]|\A(?:fi|done|esac|\})", own[-1])
+    if not is_plain or _evidence(draft, own[-1:]) or any(step.endswith("\\") for step in own[-2:]):
+        return []
+    return commands.of_line(own[-1], own[-1].where)
 
 
 def _harmless_steps(draft: Draft, words: Sequence[str]) -> list[str]:
@@ -104,3 +122,10 @@ def _seeds(draft: Draft) -> None:
                 edit = Answer("No", do="remove that step; ./slipway local run SERVICE -- COMMAND runs it once")
                 fine = Answer("Yes, it replaces no rows and adds no known login")
                 draft.question(Topic.DATA, "Should production get this initial data?", evidence, fine, edit)
+
+
+def _uploads(draft: Draft) -> None:
+    """No release shows this fault, since only an upload writes there."""
+    if not draft.has("volume", "s3") and (stored := next(draft.source.lines_with(_STORES_UPLOADS), None)):
+        line = 'volumes: {/FOLDER: {source: "${resources.uploads}"}}, with a resource of type volume'
+        draft.ask(stored[0], "the folder for uploads", "is read-only, so uploads fail", line)

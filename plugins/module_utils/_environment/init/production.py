@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a program as in production: in that mode, behind a gateway, and without debug settings or keys in its source."""
+"""Run a program as in production: in that mode, behind a gateway, and without debug settings."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ import re
 from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, images, scripts
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Draft, lines
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, images, known_keys, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import place
 
 _MODES = {
@@ -35,16 +35,18 @@ _TRUST_IN_CODE = {
 """By package, the word that shows that the source does so, and the line to add."""
 _DEBUG = re.compile(r"(?m)^DEBUG\s*(?::\s*bool\s*)?=(.*)")
 _ON_BY_DEFAULT = re.compile(r"""(?i),\s*(?:default\s*=\s*)?["']?(?:true|1)\b|!=|\bnot in\b""")
-_RUNS_WITH_DEBUG = re.compile(r"\.run\(.{0,200}\b(?:debug|reload)\s*=\s*True")
-_OF_DEVELOPERS = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|test|tests|testing|ci|e2e)(?![a-z])")
-_KEY = r"[\w.-]{0,40}(?:secret(?:[_.-]?key)?|(?:signing|jwt)[_.-]?key)"
-_FIXED_KEY = re.compile(
-    rf"""(?i)(?<![\w.-])(?P<name>{_KEY})["']?\s*(?::?=|:)\s*(?:\[\]byte\()?(?P<quote>["']?)"""
-    r"""(?P<value>[^\s"'$<{][^\s"']{3,200})(?P=quote)\)?\s*[,;]?\s*(?:\}.*)?(?=\n|\Z)""",
+_RUNS_WITH_DEBUG = re.compile(r"(?m)^[^#\n]{0,200}\.run\((?:[^()]|\([^()]{0,100}\)){0,300}?\b(?:debug|reload)\s*=\s*True")
+_MODE_BY_DEFAULT = re.compile(
+    r"""(?P<name>\b[A-Z_]{0,30}ENV(?:IRONMENT)?)["']?[\])]?\s*(?:,|\|\||\?\?|or\b)\s*(?:default\s*=\s*)?"""
+    r"""["']?(?:\w+\.)?(?i:dev(?:elopment)?|local)\b""",
 )
-_DEFAULT_KEY = re.compile(
-    r"""(?P<name>\b[A-Z_]{0,40}(?:SECRET|SIGNING_KEY|JWT_KEY)[A-Z_]{0,20})"""
-    r"""(?:["']?[\])]?\s*(?:,|\|\||\?\?|or\b)\s*(?:default\s*=\s*)?["'][^"']|:[^\s}]{4,200}\})""",
+_PROFILE = re.compile(r"(?m)(?:profiles\.active\s*[=:]|^ +active:)\s*[\"']?(?:\$\{\w+:)?(?:dev\w*|local)\b")
+_DEBUGGER = re.compile(r"-agentlib:jdwp|--inspect\b|\bdebugpy\b|\bdlv\b")
+_LOWERS_THE_GUARD = re.compile(
+    r"(?i)(?:\w*(?:INSECURE|UNSAFE)\w*|\w*(?:DISABLE|SKIP|NO|BYPASS)_\w*(?:AUTH|LOGIN|CSRF|SECURITY)\w*"
+    r"|\w*(?:AUTH|LOGIN|CSRF|SECURITY)\w*_DISABLED?)=(?:true|1|yes|on)"
+    r"|(?:\w*_SECURE|\w*(?:AUTH|LOGIN|CSRF|SECURITY)\w*_(?:ENABLED|REQUIRED))=(?:false|0|no|off)"
+    r"|\w*(?:SETTINGS\w*|PROFILES?\w*)=(?:.*[./])?(?:dev\w*|local)",
 )
 
 
@@ -58,7 +60,9 @@ def describe(draft: Draft) -> None:
     if draft.routed:
         _trust_gateway(draft, " ".join(steps))
     _ask_about_debug(draft, " ".join(steps))
-    _ask_about_keys(draft)
+    _ask_about_mode(draft, " ".join(steps))
+    _ask_about_variables(draft)
+    known_keys.ask(draft)
 
 
 def _ask_about_server(draft: Draft, steps: Sequence[str]) -> bool:
@@ -78,13 +82,9 @@ def _ask_about_server(draft: Draft, steps: Sequence[str]) -> bool:
     return False
 
 
-def _is_set(draft: Draft, name: str) -> bool:
-    return name in draft.variables or name in draft.given
-
-
 def _add(draft: Draft, variables: dict[str, str], why: str) -> None:
     for name, value in variables.items():
-        if not _is_set(draft, name):
+        if not draft.is_set(name):
             draft.variables[name] = value
             draft.note(draft.name, name, why)
 
@@ -117,28 +117,47 @@ def _trust_gateway(draft: Draft, start: str) -> None:
         draft.note(draft.name, "the gateway", "ends HTTPS, so the program sees http:// and the gateway's address", line)
 
 
-def _counts(draft: Draft, where: str) -> bool:
-    """Tell whether production reads a file. It reads one for development only if its settings name it."""
-    file = where.rpartition(":")[0]
-    if not _OF_DEVELOPERS.search(file):
-        return True
-    module = ".".join(file.removesuffix(".py").split("/")[-2:])
-    chosen = (draft.given | draft.variables).get("DJANGO_SETTINGS_MODULE")
-    entries = [text for name, text in draft.source.code.items() if name.endswith(("wsgi.py", "asgi.py"))]
-    return module in (chosen or " ".join(entries))
-
-
 def _ask_about_debug(draft: Draft, start: str) -> None:
     text = "Does production show debug pages?"
     fine = Answer("No, another setting switches that off")
     for where, match in draft.source.lines_with(_DEBUG):
-        if _counts(draft, where) and (answer := _switch_off(draft, match[1].strip())):
+        if draft.is_for_production(where) and (answer := _switch_off(draft, match[1].strip())):
             draft.question(Topic.DEBUG, text, f"{where} switches DEBUG on", answer, fine)
-    for where, _ in draft.source.lines_with(_RUNS_WITH_DEBUG):
-        file = where.rpartition(":")[0].rpartition("/")[2]
-        if re.search(rf"\bpython[\d.]* (?:-u )?\S*{re.escape(file)}", start):
+    for file, code in draft.source.code.items():
+        is_started = re.search(rf"\bpython[\d.]* (?:-u )?\S*{re.escape(file.rpartition('/')[2])}", start)
+        if is_started and _RUNS_WITH_DEBUG.search(code):
             change = Answer("Yes", do="remove that argument, or start the program by gunicorn or uvicorn")
-            draft.question(Topic.DEBUG, text, f"{where} starts the server in its mode for debugging", change, fine)
+            draft.question(Topic.DEBUG, text, f"{file} starts the server in its mode for debugging", change, fine)
+    if debugger := _DEBUGGER.search(f"{start} {draft.given.get('JAVA_TOOL_OPTIONS', '')}"):
+        change = Answer("No", do="remove that option from the command")
+        evidence = f"its start has `{debugger[0]}`"
+        draft.question(Topic.DEBUG, "Should production run a debugger?", evidence, change, Answer("Yes"))
+
+
+def _ask_about_mode(draft: Draft, start: str) -> None:
+    """A default for development counts in production, unless a variable replaces it."""
+    fine = Answer("No, that mode changes nothing that matters")
+    defaults = [(where, match["name"]) for where, match in draft.source.lines_with(_MODE_BY_DEFAULT)]
+    if draft.source.language == "Java":
+        defaults += [(where, "SPRING_PROFILES_ACTIVE") for where, _ in draft.source.lines_with(_PROFILE)]
+    for where, name in defaults:
+        if not draft.is_set(name) and draft.is_for_production(where):
+            change = Answer("Yes", lines((*CONTAINER, "variables", name), "production"))
+            evidence = f"{where} chooses a mode for development, and no file sets {name}"
+            draft.question(Topic.DEBUG, f"Must {name} name another mode?", evidence, change, fine)
+    if _PROFILE.search(start):
+        change = Answer("Yes", do="remove that option from the command")
+        evidence = "its start chooses a profile for development"
+        draft.question(Topic.DEBUG, "Must production use another profile?", evidence, change, fine)
+
+
+def _ask_about_variables(draft: Draft) -> None:
+    """The right value for production is unknown, so these stay as they are."""
+    names = [name for name, value in draft.given.items() if _LOWERS_THE_GUARD.fullmatch(f"{name}={value}")]
+    if names:
+        change = Answer("No", do="write production's values in score.yaml, and yours in the inventory's item of local")
+        evidence = f"{place(names[0]) or 'a file'} has values that switch a protection off, or are for development"
+        draft.question(Topic.DEBUG, f"Should production get {', '.join(names)} as set?", evidence, change, Answer("Yes"))
 
 
 def _switch_off(draft: Draft, expression: str) -> Answer | None:
@@ -153,23 +172,3 @@ def _switch_off(draft: Draft, expression: str) -> Answer | None:
     is_on = bool(_ON_BY_DEFAULT.search(expression)) if value is None else takes_any_text and bool(value)
     off = "" if takes_any_text else "0" if "int(" in expression else "False"
     return Answer("Yes", lines((*CONTAINER, "variables", name), off)) if is_on else None
-
-
-def _ask_about_keys(draft: Draft) -> None:
-    """Everybody who can read the source could sign a login with such a key."""
-    harmless = Answer("No, production does not use it")
-    for where, match in draft.source.lines_with(_DEFAULT_KEY):
-        name = match["name"]
-        if _counts(draft, where) and not _is_set(draft, name) and re.fullmatch(r"[A-Z](?:\w*[A-Z])?", name):
-            own = Answer("Yes; I will set a secret", lines((*SLIPWAY, "secrets"), [name]))
-            evidence = f"{where} has a default for it, and no file sets it"
-            draft.question(Topic.KEYS, f"Does {name} protect anything?", evidence, own, harmless)
-    for where, match in draft.source.lines_with(_FIXED_KEY):
-        name = re.sub(r"\W", "_", match["name"]).upper()
-        is_text = match["quote"] or re.search(r"\.(?:properties|ya?ml):", where)
-        is_a_name = re.fullmatch(r"[A-Z_]+", match["value"])
-        is_replaced = _is_set(draft, name) and name in draft.source.asks_for
-        if is_text and not is_a_name and not is_replaced and _counts(draft, where):
-            change = Answer("Yes", do="read it from a variable, and list that under metadata.slipway.secrets")
-            evidence = f"{where} gives it a fixed value, which every environment would share"
-            draft.question(Topic.KEYS, f"Does {match['name']} protect anything?", evidence, change, harmless)

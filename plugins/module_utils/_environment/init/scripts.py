@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Follow a command into the scripts of the shell and of package.json that it starts."""
+"""Follow a command into the scripts that it starts: of the shell, SQL, package.json and make."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 _OF_A_SHELL = re.compile(r"#!.*sh\b")
-_SAYS_NOTHING = re.compile(r"#.*|(?:>&2 )?(?:echo|printf)\b[^|&;]*|")
+_OF_MAKE = re.compile(r"(?<![\w./-])make(?: -\w+)* ([\w.-]+(?: [\w.-]+)*)")
+_SAYS_NOTHING = re.compile(r"#.*|-- .*|(?:>&2 )?(?:echo|printf)\b[^|&;]*|")
 _OF_THE_PACKAGE = re.compile(r"\b(?:npm|pnpm|yarn|bun)(?: run(?:-script)?)? ([\w:.-]+)")
 _MOST = 2000
 
@@ -38,7 +39,7 @@ def _started_by(draft: Draft, line: str, seen: set[str]) -> Iterator[Word]:
     for file in [file for word in re.findall(r"[\w./-]+", line) for file in _files(draft, word)]:
         text = "" if file in seen else source.text(file)
         seen.add(file)
-        if _OF_A_SHELL.match(text) or file.endswith(".sh"):
+        if _OF_A_SHELL.match(text) or file.endswith((".sh", ".sql")):
             steps = enumerate((step.strip() for step in text.split("\n")), 1)
             where = joined(source.below, file)
             yield from (Word(step, f"{where}:{number}") for number, step in steps if not _SAYS_NOTHING.fullmatch(step))
@@ -46,6 +47,21 @@ def _started_by(draft: Draft, line: str, seen: set[str]) -> Iterator[Word]:
         if f"npm run {name}" not in seen and isinstance(script := _of_package(source).get(name), str):
             seen.add(f"npm run {name}")
             yield Word(script, f"the script {name} of {joined(source.below, 'package.json')}")
+    for targets in _OF_MAKE.findall(line):
+        yield from _of_make(source, targets.split(), seen)
+
+
+def _of_make(source: Source, targets: list[str], seen: set[str]) -> Iterator[Word]:
+    """Yield the recipes of these targets, and of those that they need."""
+    file = source.first("Makefile", "makefile", "GNUmakefile")
+    rules = {rule[1]: rule for rule in re.finditer(r"(?m)^([\w.-]+):(.*)\n((?:\t.*\n?)*)", source.text(file))}
+    for target in targets:
+        if f"make {target}" not in seen and (rule := rules.get(target)):
+            seen.add(f"make {target}")
+            targets += rule[2].split()
+            steps = (step.strip().lstrip("@-") for step in rule[3].split("\n"))
+            where = f"the target {target} of {joined(source.below, file)}"
+            yield from (Word(step, where) for step in steps if not _SAYS_NOTHING.fullmatch(step))
 
 
 def _files(draft: Draft, word: str) -> list[str]:

@@ -75,12 +75,29 @@ DOUBTS = [
     ("keys", {"settings.py": 'SECRET_KEY = "hunter22"'}),
     ("keys", {"a.js": 'const a = process.env.SHOP_SECRET || "hunter22"'}),
     ("keys", {"application.properties": "jwt.secret=hunter22"}),
+    ("data", {"Procfile": "web: serve\nrelease: make setup\n", "Makefile": "setup: clean\n\tx\nclean:\n\t@dropdb a\n"}),
+    ("data", {"Procfile": "web: serve\nrelease: psql -f a.sql\n", "a.sql": "DROP TABLE orders;"}),
+    ("data", {"app.json": '{"cron": [{"command": "rails db:reset", "schedule": "0 3 * * *"}]}'}),
+    ("data", {"application.properties": "spring.jpa.hibernate.ddl-auto=create-drop"}),
+    ("debug", {"Dockerfile": f"{DOCKERFILE}CMD python a.py", "a.py": "app.run(\n  port=int(p),\n  debug=True,\n)"}),
+    ("debug", {"Dockerfile": f"{DOCKERFILE}CMD java -agentlib:jdwp=a -jar a.jar"}),
+    ("debug", {"pom.xml": "", "resources/application.yml": "spring:\n  profiles:\n    active: dev\n"}),
+    ("debug", {"a.py": 'MODE = config("ENVIRONMENT", default=Mode.LOCAL)'}),
+    ("debug", compose(web=WEB | {"environment": {"AUTH_DISABLED": "true", "COOKIE_SECURE": "false"}})),
+    ("keys", {"a.go": 'const OurSecretPassword = "hunter22 and more"'}),
+    ("keys", {"a.go": 'key := os.Getenv("ACCESS_SECRET")'}),
+    ("keys", {"a.js": 'const a = "mongodb://shop:hunter22@db.shop.net/a";'}),
+    ("keys", {"A.java": 'admin.setPassword("hunter22");'}),
+    ("keys", {"README.md": "- Username: `admin`\n- Password: `admin`\n"}),
+    ("keys", {".npmrc": "//npm.shop.net/:_authToken=hunter22"}),
     ("processes", {"requirements.txt": "celery==5.5.0"}),
     ("processes", {"package.json": '{"scripts": {"worker": "node w.js"}}'}),
     ("processes", compose(tick={"build": ".", "command": "crond -f"})),
 ]
 PLAIN = [
     {},
+    {"config/deploy.yml": "service: shop\nimage: a/shop\nservers: [192.0.2.1]\nenv:\n  secret: [A_KEY]\n"},
+    {"config/a.yml": "secret-key: ${JWT_SECRET:abcdefg}\n", "a.js": "process.env.GITHUB_CLIENT_SECRET"},
     compose(db={"image": "postgres", "ports": ["5432:5432"]}, jobs={"build": ".", "command": "celery worker"}),
     behind(PASSING % "gzip on; # auth_basic off;"),
     {"settings.py": 'DEBUG = os.environ.get("DEBUG", "False") == "True"\nSECRET_KEY = os.getenv("SECRET_KEY", "a")'},
@@ -126,6 +143,15 @@ def test_only_one_service_gets_a_route_and_the_output_names_it(tmp_path, seed):
     assert re.findall(r"(\S+)\.<slipway_domain>", app.said) == [name]
     if "127." in services[front["containers"]["web"]["args"][0]]["ports"][0]:
         assert questions.read(front["metadata"])[0].topic.value == "exposure"
+
+
+@pytest.mark.parametrize(
+    ("script", "command"),
+    [("dropdb a\nexec serve it\n", ["serve", "it"]), ("if x; then\ndropdb a\nserve\nfi\n", ["COMMAND-WITHOUT-THAT-STEP"])],
+)
+def test_the_only_start_script_does_not_run_if_it_may_destroy_data(tmp_path, script, command):
+    app = init(tmp_path, {"Dockerfile": f"{DOCKERFILE}CMD ./go.sh", "go.sh": script})
+    assert app.score()["containers"]["web"]["command"] == command
 
 
 @pytest.mark.parametrize("seed", range(15))
@@ -220,6 +246,10 @@ def test_a_guess_is_marked_in_the_file_and_in_the_output(tmp_path, files, line):
 )
 def test_a_program_runs_as_in_production(tmp_path, files, name, value):
     assert init(tmp_path, files).score()["containers"]["web"].get("variables", {}).get(name) == value
+
+
+def test_a_folder_for_uploads_is_named(tmp_path):
+    assert "settings.py:2: the folder for uploads" in init(tmp_path, {"settings.py": "a = 1\nMEDIA_ROOT = 'b'"}).said
 
 
 def test_a_terminal_asks_and_writes_the_answers(tmp_path):
