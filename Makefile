@@ -9,13 +9,26 @@ SHELL := /bin/bash
 .NOTPARALLEL:
 
 ARGS ?=
+# In the toolbox, .venv is the host's, and PATH has the toolbox's own environment.
+ifneq ($(_SLIPWAY_TOOLBOX),$(CURDIR))
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
+endif
 # Print output unchanged, not in boxes of 80 columns.
 export MOLECULE_COMMAND_BORDERS ?= false
 # With these variables of another activated environment, programs would load its libraries.
 unexport VIRTUAL_ENV PYTHONHOME PYTHONPATH
 # Many images for CI set this variable. Each of the hundreds of programs in a test run would then compile the core again.
 unexport PYTHONDONTWRITEBYTECODE
+
+# If this machine can't do a job itself, make runs in the toolbox instead. MAKEFLAGS carries the variables there.
+# Before version 4.4, make gives $(shell) no variable of its command line.
+ANSWERS := SLIPWAY_TOOLBOX='$(SLIPWAY_TOOLBOX)' SLIPWAY_TOOLBOX_ENGINE='$(SLIPWAY_TOOLBOX_ENGINE)'
+TOOLBOX := /bin/sh .devcontainer/toolbox/host.sh
+ifeq ($(shell $(ANSWERS) $(TOOLBOX) --takes make $(MAKECMDGOALS) $(filter --check,$(ARGS)) && echo yes),yes)
+  .PHONY: in-toolbox $(MAKECMDGOALS)
+  $(MAKECMDGOALS): in-toolbox ; @:
+  in-toolbox: ; @exec $(TOOLBOX) make $(MAKECMDGOALS)
+else
 
 .PHONY: help
 help: ## list the targets
@@ -194,3 +207,5 @@ python:
 
 runtime:
 	@scripts/bootstrap local
+
+endif

@@ -182,6 +182,7 @@ suites:
       - tests/unit/conformance
       - tests/unit/modules
       - tests/unit/plugin_utils
+      - tests/unit/toolbox
     cost: 215 # measured
   unit-backup:
     slow: [tests/unit/module_utils/_operations/backup]
@@ -285,6 +286,12 @@ suites:
     runs: [examples/tally, slipway] # the page's commands
     reads: [docs/start/first-service.md]
     cost: 219 # measured
+  toolbox-commands:
+    command: pytest -q --numprocesses=0 --exitfirst tests/toolbox/test_commands.py
+    cleanup: pytest -q --numprocesses=0 tests/toolbox/test_commands.py -k test_removal
+    reads: [.devcontainer, slipway]
+    cost: 240
+    fresh: 60
   readme:
     command: pytest -q --numprocesses=0 --exitfirst tests/readme
     cleanup: pytest -q --numprocesses=0 tests/readme -k removal

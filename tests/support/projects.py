@@ -21,6 +21,7 @@ def install(folder: Path) -> Path:
     """Return a collection whose templates, pins and version a test may change."""
     shutil.copytree(CHECKOUT / "examples/project", folder / "examples/project")
     shutil.copytree(CHECKOUT / "inventories", folder / "inventories", symlinks=True)
+    shutil.copytree(CHECKOUT / ".devcontainer", folder / ".devcontainer")
     others = ("examples/earlier-projects.txt", "requirements.lock", "galaxy.yml", "slipway", "ansible.cfg")
     for name in (*others, ".gitattributes", ".gitignore"):
         shutil.copy(CHECKOUT / name, folder / name)

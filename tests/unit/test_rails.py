@@ -119,7 +119,7 @@ def test_the_built_collection_has_only_what_an_installed_one_needs(tmp_path: Pat
     documents = {"CHANGELOG.md", "CONTRIBUTING.md", "COPYING", "LICENSES", "README.md", "SECURITY.md", "docs", "examples", "inventories"}
     code = {"certificates.yml", "meta", "playbooks", "plugins", "promote.yml", "roles", "site.yml", "teardown.yml"}
     packages = {"requirements.lock", "requirements.txt", "requirements.yml"}
-    of_new_projects = {".gitattributes", ".gitignore", "ansible.cfg", "slipway"}  # playbooks/new.yml writes them
+    of_new_projects = {".devcontainer", ".gitattributes", ".gitignore", "ansible.cfg", "slipway"}  # new.yml writes them
     assert names == documents | code | packages | of_new_projects | {"FILES.json", "MANIFEST.json"}, (
         "what is only of use in a checkout belongs in build_ignore of galaxy.yml"
     )

@@ -18,6 +18,12 @@ LAST = "ansible.cfg"
 GUESTS = {"local-stage": "stage", "local-prod": "prod"}
 """The environments on the cluster of local, each with its label before local's domain."""
 
+TOOLBOX = (
+    ".devcontainer/devcontainer.json",
+    *(f".devcontainer/toolbox/{name}" for name in ("Containerfile", "command.py", "host.sh", "project.py", "start.py")),
+)
+"""A project has its own copy, since a machine that uses the toolbox may lack Ansible and this collection."""
+
 ON_AWS = ("dev", "stage", "prod")
 
 _SAMPLE = re.compile(r"\bhello\b")
@@ -60,7 +66,7 @@ def files(collection: Path, name: str) -> list[File]:
         *(_read(path, path.relative_to(template).as_posix()) for path in _below(template)),
         File("requirements.txt", _pinned((collection / "requirements.lock").read_text())),
         *_inventories(collection, lambda folder: folder not in GUESTS),
-        *(_read(collection / own, own) for own in ("slipway", ".gitattributes", ".gitignore", LAST)),
+        *(_read(collection / own, own) for own in (*TOOLBOX, "slipway", ".gitattributes", ".gitignore", LAST)),
     ]
     # An interrupted run must not leave a scenario that counts as the user's own.
     return _named(sorted(found, key=lambda file: (file.path == LAST, file.path.endswith("molecule.yml"))), name)

@@ -12,12 +12,12 @@ from pathlib import Path
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import parse_all
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFESTS, Unreadable, read_json
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold import jobs, lock, merging, pins
-from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import File
+from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.files import TOOLBOX, File
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.lock import Entry, Lock
 from ansible_collections.slipway.platform.plugins.module_utils._environment.scaffold.merging import Marks, Merged, Text
 
 IAM, VAULT, SCRIPTS = "inventories/iam/", "inventories/vault/", "scripts/"
-EVERYWHERE = ("slipway", ".gitattributes")
+EVERYWHERE = ("slipway", ".gitattributes", *TOOLBOX)
 """The generated files that a project has even without pipelines."""
 PINS = (pins.COLLECTIONS, pins.PACKAGES)
 _FOLDERS = (SCRIPTS, ".github/", IAM, VAULT)

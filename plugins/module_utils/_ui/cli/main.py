@@ -62,12 +62,12 @@ def main(project: Path, ansible: str, argv: Sequence[str]) -> int:
     for each in (signal.SIGTERM, signal.SIGHUP):  # unwind, so that no kubectl stays behind
         if signal.getsignal(each) == signal.SIG_DFL:
             signal.signal(each, lambda number, _frame: sys.exit(128 + number))
-    if own := os.environ.get(OWN_KUBECONFIG):  # playbooks run in the project's folder
-        os.environ[OWN_KUBECONFIG] = plays.absolute(own)
     os.environ[hints.VERBS] = "1"
     if not Path(sys.argv[0]).is_absolute() and Path(sys.argv[0]).resolve().parent == project != Path.cwd():
         os.environ[hints.SCRIPT] = sys.argv[0]
     try:
+        if own := os.environ.get(OWN_KUBECONFIG):  # playbooks run in the project's folder
+            os.environ[OWN_KUBECONFIG] = plays.absolute(own)
         known = inventories(project)
         services = partial(named_services, project, known, ansible=ansible)
         if argv[:1] == ["completion"] and (argv[0] not in known or "".join(argv[1:2]) not in VERBS):

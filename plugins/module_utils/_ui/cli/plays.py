@@ -12,6 +12,9 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.verbs import VERBS, Play, Verb, lacking
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
 
+_SHARED = "_SLIPWAY_HOST_FOLDERS"
+"""The toolbox sets it for a ./slipway that was typed on the host."""
+
 
 def call(line: Line) -> tuple[str, dict[str, str]]:
     """Return the playbook and its variables. Paths become absolute, because the playbook runs in the project's folder."""
@@ -54,4 +57,15 @@ def _options(verb: Verb, play: Play, line: Line) -> dict[str, str]:
 
 def absolute(path: str) -> str:
     """Unlike ``Path.expanduser``, this keeps a `~name` of nobody as it is."""
-    return str(Path(os.path.expanduser(path)).absolute())  # noqa: PTH111
+    whole = Path(os.path.expanduser(path)).absolute()  # noqa: PTH111
+    if shared := os.environ.get(_SHARED):
+        _refuse_unshared(whole, shared.split("\n"))
+    return str(whole)
+
+
+def _refuse_unshared(path: Path, shared: list[str]) -> None:
+    """In the toolbox, a file outside of the host's shared folders would be missing, or end with the container."""
+    visible = (*shared, "/run/toolbox", f"{Path.home()}/.slipway")
+    if not path.is_relative_to("/dev") and not any(path.resolve().is_relative_to(folder) for folder in visible):
+        remedy = "choose a path in the project, or name its folder in SLIPWAY_TOOLBOX_FOLDERS"
+        raise InvalidInput(f"the toolbox does not see {path} of your machine: {remedy}")

@@ -83,6 +83,8 @@ def _read(argv: Sequence[str], environment: str, verb: str, environments: Collec
         named = [word for word in argv[1:] if word in _ALL]
         return Line(help=_verb_help(named[0], shown) if named else _help(environments, shown))
     if environment not in environments:
+        if environment == "toolbox":  # ./slipway takes that word itself, if the project has the files
+            raise InvalidInput(f"this project has no .devcontainer/toolbox; to add it: ./slipway {shown} upgrade")
         if environment in VERBS and verb in _HELP:
             return Line(help=_verb_help(environment, shown))
         if environment in VERBS:
@@ -182,6 +184,7 @@ def _help(environments: Collection[str], shown: str) -> str:
     head = ["Usage: ./slipway ENVIRONMENT VERB ...", "", f"Environments: {', '.join(sorted(environments))}"]
     head += ["", "Begin, without an environment:", *_table([(f"./slipway init {INIT.usage}", INIT.help)])]
     notes += [f"Options of a verb: ./slipway {shown} logs --help", 'Completion with the Tab key: eval "$(./slipway completion bash)", or zsh']
+    notes += ["Any command in a container that has all that Slipway needs: ./slipway toolbox --help"]
     return "\n".join([*head, *verbs, "", "Examples:", *examples, "", *notes])
 
 

@@ -1,0 +1,237 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The host's side of the toolbox, without Python, against an engine that only records its calls."""
+
+from __future__ import annotations
+
+import csv
+import os
+import pty
+import random
+import subprocess
+from dataclasses import dataclass
+from itertools import pairwise
+from pathlib import Path
+
+import pytest
+from support import toolbox
+
+ENGINE = r"""#!/bin/sh
+printf '%s\000' "$@" >>"$HOME/calls"; printf '\001' >>"$HOME/calls"
+case "$1 $2 $*" in
+    info*) [ -z "$DOWN" ] && echo "$FACTS" ;;
+    "container inspect"*) cat "$HOME/container" ;;
+    "image inspect"*) exit 1 ;;
+    create*) echo "true ${5#*=}" >"$HOME/container" ;;
+    rm*) rm "$HOME/container" ;;
+    *"command.py admit "*) cat >"$HOME/admitted" ;;
+    *"command.py busy") echo "${BUSY:-no}" ;;
+    *"command.py run "*) exit "${STATUS:-0}" ;;
+esac
+"""
+HOST = ".devcontainer/toolbox/host.sh"
+ODD = " ,:\"'$`\\*?[]=-#;&ü"
+SHELL = os.environ.get("TEST_SHELL", "/bin/sh")  # such as a bash 3.2
+
+
+@dataclass(frozen=True)
+class Host:
+    home: Path
+    project: Path
+
+    def types(self, *argv: str, terminal: int | None = None, **variables: str) -> subprocess.CompletedProcess[str]:
+        environ = {"HOME": str(self.home), "PATH": str(self.home / "bin"), **variables}
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+        streams |= {"stdin": terminal, "stderr": terminal} if terminal else {}
+        return subprocess.run(argv, cwd=self.project, env=environ, text=True, timeout=60, check=False, **streams)
+
+    def runs(self, *words: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        return self.types(SHELL, HOST, *words, **{"SLIPWAY_TOOLBOX": "yes", **variables})
+
+    def gets(self, name: str, script: str = "") -> None:
+        (self.home / "bin" / name).unlink(missing_ok=True)
+        (self.home / "bin" / name).write_text(script or "#!/bin/sh\n")
+        (self.home / "bin" / name).chmod(0o755)
+
+    def calls(self, verb: str = "") -> list[list[str]]:
+        recorded = (self.home / "calls").read_text() if (self.home / "calls").exists() else ""
+        return [call.split("\0")[:-1] for call in recorded.split("\1")[:-1] if call.startswith(verb)]
+
+    def option(self, name: str) -> list[str]:
+        return [value for option, value in pairwise(self.calls("create")[-1]) if option == name]
+
+    def commands(self) -> list[list[str]]:
+        return [call[call.index("run") + 4 :] for call in self.calls("exec") if "run" in call]
+
+    def admitted(self) -> dict[str, tuple[str, bytes | None]]:
+        variables = toolbox.program("command").read_variables((self.home / "admitted").read_bytes())
+        return {variable.name: (variable.value, variable.content) for variable in variables}
+
+
+def host_in(folder: Path, name: str = "shop") -> Host:
+    host = Host(folder.resolve(), toolbox.write_project(folder.resolve() / name))
+    toolbox.link_programs(folder / "bin")
+    host.gets("docker", ENGINE)
+    host.gets("id", "#!/bin/sh\necho 501\n")
+    return host
+
+
+@pytest.fixture
+def host(tmp_path: Path) -> Host:
+    return host_in(tmp_path)
+
+
+def odd_text(chance: random.Random, letters: str = ODD) -> str:
+    return "".join(chance.choices(letters, k=12))
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_paths_words_and_credentials_arrive_unchanged_and_no_argument_has_a_credential(tmp_path, seed: int) -> None:
+    chance = random.Random(seed)
+    host = host_in(tmp_path, odd_text(chance))
+    words = ["echo", "", *(odd_text(chance, ODD + "\n") for _ in range(3))]
+    token, key = f"token-{odd_text(chance, ODD + '%s')}\n\n", b"key-" + chance.randbytes(300) + b"\0"
+    (tmp_path / "key").write_bytes(key)
+    named = {"TOKEN": token, "KEY_FILE": str(tmp_path / "key"), "https_proxy": "http://ada:named@proxy"}
+    unnamed = {"VAULT_TOKEN": "unnamed", "SLIPWAY_BUILD_SECRET_A": "unnamed", "GOPROXY": "https://a:unnamed@b"}
+    plain = {"PIP_INDEX_URL": "https://mirror/simple", "TERM": "xterm"}
+
+    done = host.runs(*words, SLIPWAY_TOOLBOX_ENV=" ".join(named), STATUS="42", **named, **unnamed, **plain)
+
+    assert (done.returncode, host.commands()) == (42, [words]), done.stderr
+    [mount] = csv.reader(host.option("--mount"))
+    assert mount == [f"source={host.project}", f"target={host.project}", "type=bind"]
+    contents = {"KEY_FILE": key}
+    assert host.admitted() == {name: (value, contents.get(name)) for name, value in (named | plain).items()}
+    assert not [word for word in ("token-", "key-", "named@") if word in repr(host.calls()) + done.stderr]
+    assert "names them: GOPROXY SLIPWAY_BUILD_SECRET_A" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("variable", "value", "said"),
+    [
+        ("SLIPWAY_TOOLBOX", "true", "write yes or no"),
+        ("SLIPWAY_TOOLBOX", "no", "unset it"),
+        ("SLIPWAY_TOOLBOX_ENV", "TOKEN=hush", "only names"),
+        ("SLIPWAY_TOOLBOX_ENV", "A $(hush)", "only names"),
+        ("SLIPWAY_TOOLBOX_PORTS", "0.0.0.0:80", "as numbers"),
+        ("SLIPWAY_TOOLBOX_PORTS", "70000", "can't publish port 70000"),
+        ("SLIPWAY_TOOLBOX_FOLDERS", "../gone", "which is no folder"),
+        ("SLIPWAY_TOOLBOX_FOLDERS", "/", "can't share /"),
+        ("DOWN", "yes", "does not answer"),
+        ("FACTS", "  rootless", "sudo podman"),
+    ],
+)
+def test_a_mistake_is_named_before_anything_is_built(host: Host, variable: str, value: str, said: str) -> None:
+    done = host.runs("true", **{variable: value})
+    assert (done.returncode, said in done.stderr, "hush" in done.stderr) == (125, True, False), done.stderr
+    assert host.calls() in ([], [["info"]])
+
+
+def test_the_inventorys_ports_are_published_on_loopback_only(host: Host) -> None:
+    remote = host.project / "inventories/prod/group_vars/all.yml"
+    remote.write_text("cluster_provider: eks\ningress_https_port: 443\n")
+    host.runs("true", SLIPWAY_TOOLBOX_PORTS="9000 8443")
+    published = [value.split(":") for value in host.option("--publish")]
+    assert {address for address, _, _ in published} == {"127.0.0.1"}
+    assert [int(port) for _, port, _ in published] == [5001, 5002, 8080, 8443, 9000, 16443]
+    assert f"_SLIPWAY_RELAYS={''.join(f' {relay}:{port}' for _, port, relay in published)}" in host.option("--env")
+
+
+def test_it_asks_once_and_starts_nothing_without_a_yes(host: Host) -> None:
+    unasked = host.types("./slipway", "toolbox", "true")
+    assert (unasked.returncode, "privileged" in unasked.stderr) == (125, True)
+    assert "set SLIPWAY_TOOLBOX" in unasked.stderr
+    keyboard, terminal = pty.openpty()
+    for answer, status in ((b"\n", 125), (b"y\n", 0)):
+        assert not host.calls("build")
+        os.write(keyboard, answer)
+        assert host.types("./slipway", "toolbox", "true", terminal=terminal).returncode == status
+    os.close(keyboard)
+    os.close(terminal)
+    later = host.types("./slipway", "toolbox", "true")
+    assert (later.returncode, later.stderr, len(host.calls("create"))) == (0, "", 1)
+
+
+def test_a_new_version_replaces_an_idle_container_and_keeps_the_volume(host: Host) -> None:
+    host.runs("true")
+    volumes = host.option("--volume")
+    with (host.project / ".devcontainer/toolbox/start.py").open("a") as source:
+        source.write("# newer\n")
+    assert "still runs" in host.runs("true", BUSY="yes").stderr
+    assert not host.calls("rm")
+    assert host.runs("true").returncode == 0
+    first, second = (call[-1] for call in host.calls("create"))
+    assert (first != second, host.option("--volume"), host.calls("volume")) == (True, volumes, [])
+
+
+ANSIBLE, BUILDER = ("python3", "ansible-playbook"), ("apt-get", "buildah", "mmdebstrap")
+
+
+@pytest.mark.parametrize(
+    ("programs", "has_toolbox", "inside", "outside"),
+    [
+        ((), False, "make local|make test|make molecule|slipway prod status", "make|make help|make lint|make locl"),
+        ((), False, "slipway --help", "make local --check|slipway completion bash"),
+        (ANSIBLE, False, "slipway local deploy", "slipway local status|slipway local deploy --check"),
+        (ANSIBLE, False, "slipway prod deploy", "slipway prod status"),
+        (ANSIBLE, True, "slipway local status|make lint", "slipway prod approve v1|slipway local key ada"),
+        ((*ANSIBLE, *BUILDER), True, "slipway local deploy", "slipway prod deploy|slipway prod ship v1"),
+    ],
+)
+def test_it_takes_the_jobs_that_the_machine_cannot_do(host: Host, programs, has_toolbox, inside, outside) -> None:
+    for name in programs:
+        host.gets(name)
+    if has_toolbox:
+        host.runs("true")
+    statuses = {}
+    for job in (*inside.split("|"), *outside.split("|")):
+        state = str(host.home / (".local/state" if has_toolbox else job))
+        statuses[job] = host.runs("--takes", *job.split(), XDG_STATE_HOME=state).returncode
+    assert statuses == dict.fromkeys(inside.split("|"), 0) | dict.fromkeys(outside.split("|"), 1)
+
+
+def test_the_machine_tries_itself_without_an_engine_or_a_consent_to_tests(host: Host) -> None:
+    assert host.runs("--takes", "make", "test", SLIPWAY_TOOLBOX="").returncode == 1
+    assert host.runs("--takes", "make", "local", SLIPWAY_TOOLBOX="no").returncode == 1
+    assert host.runs("--takes", "make", "local", DOWN="yes").returncode == 1
+    host.runs("true")
+    assert host.runs("--takes", "make", "test", DOWN="yes").returncode == 1
+
+
+def test_root_on_debian_never_asks_the_engine(host: Host) -> None:
+    host.gets("id", "#!/bin/sh\necho 0\n")
+    host.gets("apt-get")
+    host.gets("python3", '#!/bin/sh\necho "$@"\n')
+    assert host.types("./slipway", "local", "deploy", SLIPWAY_TOOLBOX="yes").stdout == "./slipway local deploy\n"
+    assert "scripts/bootstrap local" in host.types("make", "-n", "local", SLIPWAY_TOOLBOX="yes").stdout
+    assert not host.calls()
+
+
+def test_make_and_slipway_pass_their_words_on(host: Host) -> None:
+    assert host.types("make", "local", "verify", "ARGS=--tags 'a b'", "SLIPWAY_TOOLBOX=yes").returncode == 0
+    assert r"ARGS=--tags\ 'a\ b'" in host.admitted()["MAKEFLAGS"][0]
+    assert host.types("./slipway", "local", "logs", "a b", STATUS="2").returncode == 2
+    assert host.commands() == [["make", "local", "verify"], ["./slipway", "local", "logs", "a b"]]
+
+
+def test_the_removal_takes_only_its_own_files(host: Host) -> None:
+    host.runs("true")
+    state, copies = host.home / "state", host.project / ".slipway"
+    for name in ("local/tls/ca.crt", "prod/summary.json"):
+        (state / name).parent.mkdir(parents=True)
+        (state / name).write_text("the toolbox's")
+    toolbox.program("project").copy_out(state, copies)
+    os.utime(copies / "prod/summary.json", (2**32, 2**32))
+    (copies / "link").symlink_to(host.project)
+    with (copies / "toolbox-copies.txt").open("a") as listing:
+        listing.write(f"../Makefile\n{host.project}/Makefile\nlink/Makefile\n")
+
+    assert "--confirm" in host.runs("--remove").stderr
+    assert not host.calls("rm")
+    assert host.runs("--remove", "--confirm").returncode == 0
+
+    assert sorted(path.name for path in copies.iterdir()) == ["link", "prod"]
+    assert (host.project / "Makefile").exists()
+    assert [call[:2] for call in host.calls("volume")][-1] == ["volume", "rm"]
+    assert host.types("./slipway", "toolbox", "true").returncode == 125
