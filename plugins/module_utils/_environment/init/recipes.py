@@ -138,9 +138,23 @@ def _python(draft: Draft, port: int) -> _Recipe:
             advice = "run `uv lock` or `pipenv lock`, remove Containerfile and score.yaml, and repeat init"
             draft.ask("", open_list, _UNLOCKED, advice)
     lines.append("ENV PYTHONUNBUFFERED=1 PYTHONPATH=/app" + (":/app/src" if source.first("src") else ""))
+    lines += _django_settings(draft)
     if source.first("manage.py") and source.needs("whitenoise"):
         lines.append("RUN SECRET_KEY=build python manage.py collectstatic --noinput")
     return _Recipe(lines, _python_start(source, port))
+
+
+def _django_settings(draft: Draft) -> list[str]:
+    """Name the settings if manage.py has no default. Neither the build nor the program would start."""
+    source, variable = draft.source, "DJANGO_SETTINGS_MODULE"
+    if not source.first("manage.py") or variable in source.text("manage.py") or not source.needs("django"):
+        return []
+    ends = ("settings/production.py", "settings/prod.py", "settings.py", "settings/base.py")
+    files = [file for end in ends for file in source.files if re.fullmatch(rf"(?:\w+/)+{re.escape(end)}", file)]
+    module = files[0].removesuffix(".py").replace("/", ".") if files else ""
+    why = f"has no default, so the Containerfile guesses {module}" if module else "has no default"
+    draft.ask("", variable, why, f"ENV {variable}=MODULE in the Containerfile, with the settings for production")
+    return [f"ENV {variable}={module}"] if module else []
 
 
 def _python_start(source: Source, port: int) -> list[str]:

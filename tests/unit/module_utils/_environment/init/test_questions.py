@@ -252,6 +252,13 @@ def test_a_folder_for_uploads_is_named(tmp_path):
     assert "settings.py:2: the folder for uploads" in init(tmp_path, {"settings.py": "a = 1\nMEDIA_ROOT = 'b'"}).said
 
 
+def test_django_without_default_settings_gets_those_for_production(tmp_path):
+    files = {"manage.py": "", "requirements.txt": "django==5.2", "Procfile": "web: serve"}
+    app = Application.of(tmp_path, files | {"a/settings/base.py": "", "a/settings/production.py": ""}).init()
+    assert "ENV DJANGO_SETTINGS_MODULE=a.settings.production" in (tmp_path / "shop/Containerfile").read_text()
+    assert "has no default" in app.said
+
+
 def test_a_terminal_asks_and_writes_the_answers(tmp_path):
     files = compose(api=WEB | {"command": "api"}) | {"a.js": 'process.env.A_SECRET || "b"', "s.py": "DEBUG = True"}
     app = Application.of(tmp_path, {"Dockerfile": DOCKERFILE} | files)
