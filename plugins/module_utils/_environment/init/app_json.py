@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, connections, declared, entry
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, declared, entry
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared, Need, Scale
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.entry import Entry
@@ -118,7 +118,7 @@ def _addon(addon: Entry, result: Declared) -> None:
         do = 'add metadata.slipway.cron: {NAME: {schedule: "0 3 * * *", command: [PROGRAM]}} for each job'
         result.ask_for_process(f"jobs of {name}", evidence, do)
     else:
-        line = f"its variables under metadata.slipway.secrets, or {connections.EXISTING}"
+        line = "its variables under metadata.slipway.secrets, and its host under metadata.slipway.egress"
         result.notes.append(Note(plan.where, f"the add-on {name}", "the platform has no such resource", line, True))
 
 

@@ -8,7 +8,7 @@ import posixpath
 import re
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
@@ -38,7 +38,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     workers,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import PRIMARY, Declared
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked
@@ -47,13 +47,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 
 _FIRST = ("web", "app", "api")
 _OF_A_BUILD = ("context", "dockerfile", "target")
+_OF_THE_MACHINE = ("host.docker.internal", "gateway.docker.internal", "host.containers.internal")
 _FOR_A_SERVER = {
     images.PROXY: (
         "the gateway and a route take its place; routes serve no files",
         "a route with `path` for each location",
     ),
     images.TOOL: ("is a tool for development, or the platform has one", "--keep NAME makes it a service"),
-    images.SERVER: ("the platform has no such resource", f"{connections.EXISTING}, or --keep NAME"),
+    images.SERVER: ("the platform has no such resource", "--keep NAME runs it as a service"),
     "skipped": ("is skipped", ""),
 }
 
@@ -82,14 +83,17 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
             f"there is no service `{name}`; {did_you_mean(name, known) or 'leave the option out'}",
         )
     found = declarations.joined(project, declared, found, [*choices.keep, *choices.skip])
+    choices = replace(choices, keep=[*choices.keep, *declared.kept])
+    if not choices.files:
+        preferred.env_files(project, found.services)
     _learn(project, found)
     name = choices.name or label(MARK.sub("", found.data.get("name", "")) or project.folder.root.name)
     kinds = _kinds(project, found, choices)
     groups = _groups(project, found, kinds, choices, name)
-    project.absent = _absent(found, kinds)
+    project.absent = _absent(found, kinds) | declared.gone
     own = declarations.for_each(declared, groups)
     _prepare(project, found, kinds, own)
-    users = Counter(source for group in groups for source in mounts.named(group.main))
+    users = Counter(source for group in groups for source in mounts.named(group.main, *group.others.values()))
     for group in groups:
         declarations.connect(group, own[group])
         _connect(group, len(groups) == 1 or bool(own[group].services))
@@ -100,6 +104,8 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
         leftovers.check(group)
     drafts = [group.draft for group in groups]
     workers.ask(drafts)
+    for draft in drafts:
+        mounts.check_sqlite(draft)
     _share(project, drafts)
     _share_keys(name, drafts)
     _notes(project, found, groups, choices)
@@ -120,7 +126,8 @@ def _prepare(project: Project, found: compose.Application, kinds: dict[str, str]
 
 def _absent(found: compose.Application, kinds: dict[str, str]) -> dict[str, str]:
     left_out = {name: each for name, each in found.services.items() if kinds[name] in _FOR_A_SERVER} | found.inactive
-    return {host: name for name, each in left_out.items() for host in _hosts(name, each)}
+    hosts = {host: name for name, each in left_out.items() for host in _hosts(name, each)}
+    return hosts | dict.fromkeys(_OF_THE_MACHINE, "the machine that ran Docker")
 
 
 def _is_behind(group: Group, proxies: Sequence[exposure.Proxy], groups: Sequence[Group]) -> bool:
@@ -215,7 +222,8 @@ def _scripts(project: Project, server: Server, each: Data, known: images.Known) 
         server.more["params"] = {"extensions": names}
     if scripts or "build" in each:
         why = "a resource runs no script at its start; only its extensions are carried over"
-        project.notes.append(Note(place(name), f"the scripts of {name}", why, "them in metadata.slipway.migrate", True))
+        once = "read them, and run them once by hand; as a migration, each release would repeat a DROP TABLE in them"
+        project.notes.append(Note(place(name), f"the scripts of {name}", why, once, True))
 
 
 def _build_of(project: Project, each: Data, found: compose.Application, name: str) -> Data | None:
@@ -256,10 +264,11 @@ def _groups(
             by_image.setdefault(made, {})[key] = each
         elif kinds[key] in _FOR_A_SERVER:
             why, instead = _FOR_A_SERVER[kinds[key]]
-            project.notes.append(Note(place(key), key, why, instead.replace("NAME", key), kinds[key] == images.SERVER))
+            is_needed = kinds[key] == images.SERVER
+            instead = instead.replace("NAME", key) + (f". {connections.existing(key)}" if is_needed else "")
+            project.notes.append(Note(place(key), key, why, instead, is_needed))
     _check_images(by_image, choices)
-    members = [part for each in by_image.values() for part in _apart(project, each)]
-    members.sort(key=_order)
+    members = [part for each in sorted(by_image.values(), key=_order) for part in _apart(project, each)]
     members, left_out = _divided(project, members)
     groups: list[Group] = []
     for each in members:
@@ -301,8 +310,9 @@ def _check_images(by_image: dict[tuple[str, ...], dict[str, Data]], choices: Cho
 def _apart(project: Project, members: dict[str, Data]) -> list[dict[str, Data]]:
     """A process gets no requests. So each further member with ports is a service, if it has a Dockerfile to share."""
     build = next(iter(members.values())).get("build", {"context": "", "dockerfile": "ready-made"})
-    serving = sorted((name for name, each in members.items() if each.get("ports")), key=lambda name: name not in _FIRST)
-    own = serving[1:] if "dockerfile" in build or project.folder.first(build["context"], *building.NAMES) else []
+    main = min(members, key=partial(_rank, members))
+    serving = [name for name, each in members.items() if each.get("ports") and name != main]
+    own = serving if "dockerfile" in build or project.folder.first(build["context"], *building.NAMES) else []
     return [{name: each for name, each in members.items() if name not in own}, *({name: members[name]} for name in own)]
 
 
@@ -348,7 +358,9 @@ def _folder(build: Data, name: str, contexts: Sequence[str], taken: Sequence[str
 
 def _rank(members: dict[str, Data], name: str) -> tuple[bool, ...]:
     each = members[name]
-    return (not each.get("ports"), not each.get("expose"), "migrat" in name, name not in _FIRST)
+    is_program = exposure.takes_requests(name, each) and not exposure.is_sideline(name, each)
+    by_ports = (not each.get("ports"), not each.get("ports") and not each.get("expose"))
+    return (PRIMARY not in each, not is_program, *by_ports, "migrat" in name, name not in _FIRST)
 
 
 def _group(draft: Draft, first: str, members: dict[str, Data], choices: Choices) -> Group:
@@ -419,7 +431,7 @@ def _share(project: Project, drafts: Sequence[Draft]) -> None:
             server.more["class"] = "persistent"  # it holds their queue
         if users:
             why = f"becomes a resource of type {server.type}: empty, with the platform's version, settings and login"
-            why = why if server.hosts else f"is a resource of type {server.type}, because the source asks for one"
+            why = why if server.hosts else f"is a resource of type {server.type}, because {server.origin} asks for one"
             load = f"./slipway local load {users[0].name} --file DUMP" if server.type == "postgres" else ""
             project.notes.append(Note(place(server.name) or users[0].name, server.name, why, load))
         else:
@@ -438,7 +450,8 @@ def _share_keys(application: str, drafts: Sequence[Draft]) -> None:
 def _notes(project: Project, found: compose.Application, groups: Sequence[Group], choices: Choices) -> None:
     members = [each for group in groups for each in (group.main, *group.others.values())]
     for where, key, reason in (*keys.left(found.data, "/"), *keys.left(members)):
-        project.notes.append(Note(where, key, reason.why, reason.instead, reason.matters))
+        if where:  # a key without a place is init's own translation
+            project.notes.append(Note(where, key, reason.why, reason.instead, reason.matters))
     for name, each in found.inactive.items():
         project.notes.append(Note(place(name), name, "its profile is not chosen", f"--profile {each['profiles'][0]}"))
     for file in [each for each in found.files if ".override." in each and not choices.files]:

@@ -13,7 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writ
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, dockerfile, images, passwords, preferred, recipes, scripts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import TARGET_PORT, Data, Draft
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import SLIPWAY, TARGET_PORT, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import containerfile, ignore, secrets
@@ -27,6 +27,7 @@ _OWN_FOLDER = re.compile(
     re.ASCII,
 )
 """A synced pod gets a copy of the whole folder. So it must be the application's, and not one of the system."""
+_LOOPBACK = re.compile(r"127\.|\[?::1\b|localhost")
 _DEBUGGERS = (2345, 5005, 5678, 9003, 9229, 9230, 24678, 35729)
 
 
@@ -37,8 +38,11 @@ def image(draft: Draft, service: Data, web: Sequence[str]) -> None:
     file = named or folder.first(build["context"], *NAMES)
     arguments = _arguments(draft, build.get("args", {}))
     if file:
-        draft.image = dockerfile.read(folder.text(file), file, build.get("target", ""), arguments)
+        stages = dockerfile.stages(folder.text(file), file, arguments)
+        build = build | {"target": build.get("target") or _target(draft, file, stages)}
+        draft.image = dockerfile.read(folder.text(file), file, build["target"], arguments)
         _settings(draft, build, file, arguments)
+        _ask_about_image(draft, file, build["target"], stages)
     elif text := build.get("dockerfile_inline") or _recipe(draft, service, web):
         draft.image = dockerfile.read(text, "Containerfile", "", arguments)
     else:
@@ -59,19 +63,29 @@ def _settings(draft: Draft, build: Data, file: str, arguments: dict[str, str]) -
     settings: Data = {"context": "" if context == "." else context, "containerfile": "" if is_usual else inside}
     settings |= {"target": target, "args": arguments, "secrets": _secrets(draft, build)}
     draft.ours |= {"build": kept} if (kept := {key: value for key, value in settings.items() if value}) else {}
-    _ask_about_image(draft, file, target)
 
 
-def _ask_about_image(draft: Draft, file: str, target: str) -> None:
+def _target(draft: Draft, file: str, stages: Sequence[str]) -> str:
+    """Return the stage for production if the last one, which a build takes unasked, is for development."""
+    target = preferred.stage(stages) if stages and preferred.is_for_development(stages[-1]) else ""
+    if target:
+        why = f"the last stage of {file}, {stages[-1]}, is for development, so {target} is built"
+        draft.guess((*SLIPWAY, "build"), "the stage", why)
+    return target
+
+
+def _ask_about_image(draft: Draft, file: str, target: str, stages: Sequence[str]) -> None:
     """Ask, because the commands of the compose file may fit only the image that it names."""
-    folder, name = draft.project.folder, posixpath.basename(file)
-    is_for_development = re.search(r"(?i)(?<![a-z])(?:dev|development|local|debug)(?![a-z])", f"{name} {target}")
+    folder, name, stage = draft.project.folder, posixpath.basename(file), target or stages[-1]
     better = "" if "prod" in name else folder.first(posixpath.dirname(file) or ".", *preferred.DOCKERFILES)
-    if is_for_development or (better and "prod" not in target):
-        built = f"the stage {target} of {file}" if target else file
+    if preferred.is_for_development(f"{name} {stage}") or (better and "prod" not in stage):
+        built = f"the stage {stage} of {file}" if stage else file
         evidence = f"{built} seems to be for development" + (f", and there is {better}" if better else "")
-        change = Answer("Another one", do="name it as `containerfile` or `target` under metadata.slipway.build")
-        draft.question(Topic.DEBUG, "Which image should run in production?", evidence, change, Answer("This one"))
+        answers = [Answer("Another one", do="name it as `containerfile` or `target` under metadata.slipway.build")]
+        if (other := preferred.stage(stages)) not in ("", stage):
+            do = "check that the container's command fits it"
+            answers.insert(0, Answer(f"The stage {other}", lines((*SLIPWAY, "build", "target"), other), do))
+        draft.question(Topic.DEBUG, "Which image should run in production?", evidence, *answers, Answer("This one"))
 
 
 def _secrets(draft: Draft, build: Data) -> list[str]:
@@ -168,16 +182,33 @@ def _numbers(draft: Draft, given: Sequence[Data | str] | None) -> list[tuple[int
     return list(dict.fromkeys(found))
 
 
+def exposed(draft: Draft) -> set[int]:
+    """Return the ports that the image names."""
+    return {int(number) for number in re.findall(r"\b[0-9]{1,5}\b", " ".join(draft.image.ports))}
+
+
+def on_loopback(service: Data) -> set[int]:
+    """Return the container's ports that are published only on the machine itself."""
+    private, public = set[int](), set[int]()
+    for port in listed(service.get("ports")):
+        text = f"{port.get('host_ip', '')}:{port.get('target')}" if isinstance(port, dict) else str(port)
+        if number := re.search(r"\b([0-9]{1,5})(?:/\w+)?\Z", text):
+            (private if _LOOPBACK.match(text) else public).add(int(number[1]))
+    return private - public
+
+
 def ports(draft: Draft, service: Data, command: Sequence[str], serves: bool) -> None:
     """``serves``: it gets requests from outside, whether or not a port is published."""
-    published, exposed = (_numbers(draft, service.get(key)) for key in ("ports", "expose"))
+    published, internal = (_numbers(draft, service.get(key)) for key in ("ports", "expose"))
     is_unknown = bool(service.get("ports")) and not published
     draft.routed = serves or is_unknown or any(protocol == "TCP" for _, protocol in published)
     variable = {**draft.image.variables, **service.get("environment", {})}.get("PORT") or ""
     is_told = "PORT" in draft.source.reads or "PORT" in " ".join(command)
     said = commands.port(command) or commands.port([f"PORT={variable}"])
     labelled = re.findall(r"loadbalancer\.server\.port\W{1,4}([1-9][0-9]{1,3})\b", repr(service.get("labels")))
-    named = [*((int(port), "TCP") for port in labelled), *published, *exposed]
+    private, expected = on_loopback(service), {said} if said else exposed(draft)
+    published.sort(key=lambda each: (each[0] in private, each[0] not in expected))
+    named = [*((int(port), "TCP") for port in labelled), *published, *internal]
     found = named or _unnamed(draft, service, command, said)
     draft.listens = sorted(dict.fromkeys(found), key=lambda each: (each[1] != "TCP", each[0] in (22, 443, 8443)))
     draft.routed = draft.routed and any(protocol == "TCP" for _, protocol in found)

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft, Server
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Draft, Server, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
 
 
@@ -41,7 +41,7 @@ _LACKING = {
     "Memcached": "(py|go)?memcached?|pylibmc",
 }
 """The drivers of servers for which the platform has no resource."""
-EXISTING = "slipway_resources: [{type: TYPE, outputs: {host: HOST, port: PORT}}] in the inventory"
+_AS_A_SERVICE = "Or give its image a score.yaml of its own (docs/services/score.md#deploy-an-existing-image)"
 _ROLES = {
     "host": "HOST|HOSTNAME|SERVER|ADDR|ADDRESS|SERVICE",
     "port": "PORT",
@@ -73,6 +73,24 @@ _OF_THE_LOGIN = re.compile(r"(?i)ssl|tls|user|pass|pwd|token|secret|\ue000")
 def escaped(text: str) -> str:
     """Return a text in which Score finds no placeholder."""
     return re.sub(r"\$(?=[${\ue000])", "$$", text)
+
+
+def existing(server: str, variable: str = "") -> str:
+    """Return the lines by which a service uses a server for which the platform has no resource."""
+    name = label(server, 20)
+    variable = variable or f"{name.upper().replace('-', '_')}_URL"
+    item = f"{{type: {name}, outputs: {{host: HOST, port: PORT}}, secrets: {{uri: {name}-uri}}}}"
+    return (
+        f"For a server that exists, score.yaml gets `resources: {{{name}: {{type: {name}}}}}` and "
+        f'`variables: {{{variable}: "${{resources.{name}.uri}}"}}`, and the inventory '
+        f"`slipway_resources: [{item}]` and `slipway_secrets: [{{name: {name}-uri, file: FILE-WITH-THE-URL}}]`"
+    )
+
+
+def kind_of(text: str) -> str:
+    """Return the type of resource that a URL's scheme stands for, or ""."""
+    url = _URL.fullmatch(text)
+    return next((name for name, kind in KINDS.items() if url and re.fullmatch(kind.schemes, url["scheme"])), "")
 
 
 def role(name: str, prefix: str) -> str:
@@ -237,18 +255,29 @@ def _spring(draft: Draft, server: Server) -> dict[str, str]:
 def _finish(draft: Draft, server: Server, given: Mapping[str, str]) -> None:
     name, is_bucket = draft.use(server), server.type == "s3"
     has_login = _has(draft, server, "password", "secret_key") and _has(draft, server, "host", "endpoint", "jdbc")
-    if not has_login and not _has(draft, server, "uri"):
+    has_url = _has(draft, server, "uri")
+    if not has_login and not has_url:
         usual = KINDS[server.type].prefixes.split()[0]
         outputs = ("endpoint", "bucket", "access_key_id", "secret_key") if is_bucket else ("uri",)
         added = {f"{usual}_{each.upper().replace('URI', 'URL')}": draft.output(server, each) for each in outputs}
         why = "has an address and a login of its own, and no variable is known to pass both"
+        advice = f"let the program read {', '.join(added)}, or rename that"
+        if not is_bucket and added.keys() <= draft.variables.keys():
+            ((variable, text),) = added.items()
+            why = f"is unused, because {variable} has another value"
+            advice = f'variables: {{{variable}: "{text}"}}, or remove the resource'
         draft.variables |= {key: text for key, text in added.items() if key not in draft.variables}
-        draft.ask("", f"the resource {name}", why, f"let the program read {', '.join(added)}, or rename that")
+        draft.ask("", f"the resource {name}", why, advice)
     if server.type == "s3":
         draft.note(draft.name, name, "is one bucket, whose name belongs in the path", "forcePathStyle in the program")
     choices = {"DB_DRIVER", "DB_CLIENT", "DB_CONNECTION", "DB_TYPE", "DB_ENGINE", "DB_DIALECT"} & draft.source.reads
     for choice in sorted(choices - {*given, *draft.variables}) if server.type in ("postgres", "mysql") else ():
-        draft.ask("", choice, "seems to choose the database", f"variables: {{{choice}: its word for {server.type}}}")
+        line = f"variables: {{{choice}: its word for {server.type}}}"
+        if has_url:
+            why = "is not set, because the URL names the kind of database"
+            draft.note(draft.name, choice, why, f"if that fails, {line}")
+        else:
+            draft.ask("", choice, "seems to choose the database", line)
 
 
 def _help_drivers(draft: Draft, server: Server) -> None:
@@ -270,5 +299,8 @@ def needed(draft: Draft) -> list[Server]:
         if read and draft.source.needs(each.drivers):
             found.setdefault(name, Server(name, kind))
     for name in [name for name, drivers in _LACKING.items() if draft.source.needs(drivers)]:
-        draft.ask("", name, "the source has its driver, but the platform has no such resource", EXISTING)
+        addresses = [variable for variable in sorted(draft.source.reads) if variable.endswith(("URL", "URI"))]
+        variable = next((variable for variable in addresses if name[:5].upper() in variable), "")
+        why = "the source has its driver, but the platform has no such resource"
+        draft.ask("", name, why, f"{existing(name, variable)}. {_AS_A_SERVICE}")
     return list(found.values())

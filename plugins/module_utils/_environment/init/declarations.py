@@ -24,6 +24,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     images,
     kamal,
     needs,
+    preferred,
     prisma,
 )
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose import Application
@@ -49,7 +50,7 @@ def read(project: Project, files: Sequence[str], wants_compose: bool) -> Declare
     if chosen[1:]:
         raise InvalidInput(f"--file names both {chosen[0]} and {chosen[1]}; name one of them")
     # Rails writes a deploy.yml for every application, but a fly.toml shows a decision.
-    usual = "" if files or wants_compose else folder.first(".", fly.NAME) or kamal.usual(folder)
+    usual = "" if files or wants_compose else folder.first(".", *preferred.FLY, fly.NAME) or kamal.usual(folder)
     if file := next(iter(chosen), usual):
         result = fly.read(folder, file) if file.endswith(".toml") else kamal.read(project, file)
     else:
@@ -131,6 +132,7 @@ def prepare(group: Group, declared: Declared) -> None:
     """Add to a service, before its image and its ports are known."""
     draft, main = group.draft, group.main
     group.serves = group.serves or declared.serves
+    group.replicas = next((scale.replicas or 0 for name, scale in declared.scales.items() if name == "web"), 0)
     for name, line in list(group.procfile.items()):
         if _is_declared(declared, line) or (name == "release" and "migrate" in declared.services):
             draft.note(line.where, name, f"{declared.files[0]} has this process, too")
@@ -184,6 +186,12 @@ def _own_address(draft: Draft, declared: Declared, name: str, value: str) -> str
     return former.sub(lambda host: f"${{resources.dns.{'url' if host[1] else 'host'}}}", escaped(value))
 
 
+def _has_database(draft: Draft) -> bool:
+    """It may also be one outside, at the URL in a variable."""
+    kinds = set(map(connections.kind_of, draft.given.values()))
+    return draft.has(*needs.DATABASES) or not kinds.isdisjoint(needs.DATABASES)
+
+
 def finish(group: Group, declared: Declared) -> None:
     """Add what refers to the processes of a described service, and the open questions."""
     draft = group.draft
@@ -203,7 +211,7 @@ def finish(group: Group, declared: Declared) -> None:
     for number, (schedule, line) in enumerate(declared.jobs, 1):
         job = {"schedule": schedule, "command": commands.carried(draft, commands.of_line(line, line.where))}
         draft.ours.setdefault("cron", {})[f"job-{number}"] = job | ({"volumes": False} if draft.has("volume") else {})
-    if "migrate" in draft.ours and declared.services and not draft.has(*needs.DATABASES):
+    if "migrate" in draft.ours and declared.services and not _has_database(draft):
         why = "is declared, but no file names its database"
         draft.ask("", "the migration", why, "resources.db: {type: postgres}, and its `uri` in a variable")
     for question in declared.questions:

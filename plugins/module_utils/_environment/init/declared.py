@@ -22,6 +22,8 @@ BY_GATEWAY = "the gateway ends TLS, and spreads the requests"
 NO_BUILDPACKS = "the image is built from a Containerfile"
 _A_PROCESS = "add metadata.slipway.processes: {NAME: {command: [PROGRAM]}}"
 BY_FOLDER = "the service is named after its folder"
+PRIMARY = "x-primary"
+"""The key of the service that a file declares to be the front."""
 _OF_THE_GATEWAY = ("host", "x-forwarded-proto")
 """A probe sends these headers as the gateway does."""
 
@@ -50,6 +52,7 @@ class Declared:
 
     ``serves``: it gets requests, though no port is named. ``hosts``: its public names until now.
     ``secrets``, ``generated``: the variables that people set in secret, and those that get a random value.
+    ``kept``: the services that run as they are, whatever their image. ``gone``: the network of each private host.
     """
 
     files: list[str] = field(default_factory=list)
@@ -58,6 +61,8 @@ class Declared:
     additions: Data = field(default_factory=dict)
     serves: bool = False
     hosts: set[str] = field(default_factory=set)
+    kept: list[str] = field(default_factory=list)
+    gone: dict[str, str] = field(default_factory=dict)
     secrets: set[str] = field(default_factory=set)
     generated: set[str] = field(default_factory=set)
     needs: list[Need] = field(default_factory=list)

@@ -80,6 +80,11 @@ def read(text: str, file: str, target: str, arguments: dict[str, str]) -> Image:
     return image
 
 
+def stages(text: str, file: str, arguments: dict[str, str]) -> list[str]:
+    """Return the name of each stage; "" for one without."""
+    return [stage.name for stage in parsing.parse(text, file, arguments).stages]
+
+
 def _copies(instructions: Sequence[parsing.Instruction]) -> dict[str, str]:
     found: dict[str, str] = {}
     for each in instructions:

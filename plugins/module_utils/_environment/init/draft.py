@@ -56,7 +56,10 @@ class Guess:
 
 @dataclass(eq=False)
 class Server:
-    """A service of the compose file that becomes a resource. ``settings``: its variables, to recognise them."""
+    """A service of the compose file that becomes a resource. ``settings``: its variables, to recognise them.
+
+    ``origin``: what asks for one that is no such service.
+    """
 
     name: str
     type: str
@@ -64,6 +67,7 @@ class Server:
     more: Data = field(default_factory=dict)
     settings: dict[str, str] = field(default_factory=dict, repr=False)
     secrets: tuple[str, ...] = ()
+    origin: str = "the source"
 
 
 @dataclass

@@ -36,11 +36,15 @@ class Code:
 
 @dataclass
 class Plain:
-    """``text``: with a mark for each value that ERB computes. ``values``: what stands in for a mark, by its name."""
+    """``text``: with a mark for each value that ERB computes. ``values``: what stands in for a mark, by its name.
+
+    ``conditional``: the numbers of the lines inside a block.
+    """
 
     text: str = ""
     values: dict[str, str] = field(default_factory=dict)
     code: list[Code] = field(default_factory=list)
+    conditional: set[int] = field(default_factory=set)
 
     def filled(self, value: Any) -> Any:
         """Put the values into the parsed file, where they can't change its structure."""
@@ -53,17 +57,24 @@ class Plain:
 
 @dataclass
 class _Branches:
-    """Keeps the first branch of each condition. ``reached``: the number of the present branch of each open block."""
+    """Keeps the first branch of each condition. ``reached``: the number of the present branch of each open block.
+
+    ``unclosed``: the line of each block for which no `end` has come, not even within a longer statement.
+    """
 
     reached: list[int] = field(default_factory=list)
+    unclosed: list[int] = field(default_factory=list)
 
     @property
     def skip(self) -> bool:
         return any(number > 1 for number in self.reached)
 
-    def follow(self, code: str) -> bool:
+    def follow(self, code: str, line: int) -> bool:
         """Return whether the statement opens a block."""
-        if _OPENS.match(code):
+        opens = _OPENS.match(code)
+        self.unclosed += [line] if opens else []
+        del self.unclosed[max(len(self.unclosed) - len(re.findall(r"\bend\b", code)), 0) :]
+        if opens:
             self.reached.append(0 if code.startswith("case") else 1)
             return True
         if self.reached and _OTHER_BRANCH.match(code):
@@ -78,6 +89,7 @@ def removed(text: str, file: str, hidden: Passwords) -> Plain:
     position, line, section = 0, 1, ""
     for count, tag in enumerate(_TAG.finditer(text)):
         before, code = text[position : tag.start()], " ".join(tag["code"].split())
+        plain.conditional.update(range(line, line + before.count("\n") + 1) if branches.reached else ())
         position, line = tag.end(), line + before.count("\n")
         if not tag["end"]:
             raise refuse([Problem(file, line, 1, "", "has `<%` without its end", "close it with `%>`")])
@@ -88,10 +100,12 @@ def removed(text: str, file: str, hidden: Passwords) -> Plain:
         if tag["kind"] == "=" and not is_alone and not branches.skip:
             plain.values[f"ERB_{count}"] = _value(code, line, hidden)
             parts.append(mark(f"ERB_{count}"))
-        elif (tag["kind"] == "=" and is_alone) or (not tag["kind"] and branches.follow(code)):
+        elif (tag["kind"] == "=" and is_alone) or (not tag["kind"] and branches.follow(code, line)):
             plain.code.append(Code(line, section))
         parts.append("\n" * tag[0].count("\n"))
         line += tag[0].count("\n")
+    if branches.unclosed:
+        raise refuse([Problem(file, branches.unclosed[-1], 1, "", "opens a block without an end", "add `<% end %>`")])
     plain.text = "".join([*parts, text[position:]])
     return plain
 

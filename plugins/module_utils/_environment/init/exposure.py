@@ -9,8 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import compose, images, score_text
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import building, commands, compose, images, score_text
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import PRIMARY
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import ROUTE, SLIPWAY, Data, Draft, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
@@ -18,7 +19,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 
 _FRONTS = (r"front(?:end)?|client|ui|www|site", r"web(?:app)?|app(?:lication)?", r"api|back(?:end)?|server")
 """The usual names of a front, the likeliest first."""
-_LOOPBACK = re.compile(r"127\.|\[?::1\b|localhost")
 _SETTINGS = re.compile(r"(?i).*(?:\.conf(?:\.\w+)?|\.template|\.cfg|caddyfile[\w.]*|(?:traefik|envoy)[^/]*\.\w+)")
 _HARMLESS = re.compile(
     r"(?:proxy|uwsgi|fastcgi|gzip|client|worker|keepalive|tcp|log|types|ssl(?!_verify|_client))(?:_\w+)?"
@@ -28,6 +28,9 @@ _HARMLESS = re.compile(
 )
 """The directives of nginx and Caddy that turn nobody away. Any other one may."""
 _GUARD = re.compile(r"(?i)(?:basic|digest|forward)auth|ip(?:allow|white)list|htpasswd|\.middlewares\b")
+_RULE = re.compile(r"(?:routers\.[^=\s]+|frontend)\.rule=(.*)", re.DOTALL)
+_ONLY_A_HOST = re.compile(r"""Host\w*(?:\((?:`[^`]*`|"[^"]*"|[\s,])*\)|:[^;]*)|PathPrefix\([`"]/[`"]\)|[\s&|()'"]""")
+"""The parts of a rule of Traefik that turn nobody away. Any other one may."""
 _PASSES_ALL = re.compile(r"location\s+/\s*\{[^}]{0,2000}(?:_pass|@)")
 _LOGIN = Answer("Only people with the company's login (needs slipway_login)", lines((*SLIPWAY, "login"), []))
 _ANYONE = Answer("Anyone; the program checks logins itself, or needs none")
@@ -72,19 +75,46 @@ def _tags(service: Data) -> str:
     return repr([*labels, list(service.get("environment", {}))])
 
 
+def is_sideline(name: str, service: Data) -> bool:
+    """Tell whether a service may be an admin's tool: it has a command of its own, and no sign of being the front."""
+    has_command = service.get("command") or service.get("entrypoint")
+    return bool(has_command) and PRIMARY not in service and _by_name(name) == len(_FRONTS)
+
+
+def takes_requests(name: str, service: Data) -> bool:
+    """Behind a proxy, a front needs to name no port."""
+    if service.get("ports") or service.get("expose") or PRIMARY in service:
+        return True
+    command = listed(service.get("command"))
+    return _by_name(name) < len(_FRONTS) and bool(not command or commands.port(command) or commands.usual_port(command))
+
+
 def choose(groups: Sequence[Group], proxies: Sequence[Proxy]) -> None:
     """Keep the route of one service. A published port often served only a developer's own machine."""
     has_source = any(group.draft.source.below for group in groups)
     candidates = [group for group in groups if group.draft.routed]
-    fronts = [group for group in candidates if _may_be_front(group, has_source)]
+    likely = [group for group in candidates if _may_be_front(group, has_source)]
+    programs = {group: program for group in likely if (program := _program_beside(group, groups))}
+    fronts = [group for group in likely if group not in programs]
     front = min(fronts, key=lambda group: _rank(group, groups), default=None)
     for group in candidates:
         if group is not front:
-            _close(group, is_likely=group in fronts and not _on_loopback(group.main))
+            _close(group, is_likely=group in likely and not _on_loopback(group))
     if front and len(fronts) > 1:
         front.draft.guess(("resources", "web"), "the route", f"{front.name} seems to be the application's front")
     if front:
-        _ask_who(front, proxies)
+        _ask_who(front, proxies, has_rivals=len(fronts) > 1)
+        return
+    for program in [program for program in programs.values() if program.draft.listens]:
+        _offer_route(program.draft, f"{place(program.name)} seems to be the front, but publishes no port")
+
+
+def _program_beside(group: Group, groups: Sequence[Group]) -> Group | None:
+    """Return the service that runs the image's real program, if this one is only a sideline of it."""
+    if "build" not in group.main or not is_sideline(group.name, group.main):
+        return None
+    alike = [other for other in groups if other.main.get("build") == group.main["build"]]
+    return next((other for other in alike if not is_sideline(other.name, other.main)), None)
 
 
 def _may_be_front(group: Group, has_source: bool) -> bool:
@@ -94,17 +124,22 @@ def _may_be_front(group: Group, has_source: bool) -> bool:
     return not has_source and images.known(group.main["image"]).kind != images.SERVER
 
 
+def _by_name(name: str) -> int:
+    words = re.split(r"[^a-z]+", name.lower())
+    return next((rank for rank, names in enumerate(_FRONTS) if re.fullmatch(names, words[-1])), len(_FRONTS))
+
+
 def _rank(group: Group, groups: Sequence[Group]) -> tuple[int, ...]:
-    words = re.split(r"[^a-z]+", group.name.lower())
-    by_name = next((rank for rank, names in enumerate(_FRONTS) if re.fullmatch(names, words[-1])), len(_FRONTS))
+    draft = group.draft
     is_called = any(group.name in other.main.get("depends_on", {}) for other in groups)
-    return (not group.serves, _on_loopback(group.main), by_name, is_called)
+    has_other_port = draft.listens[0][0] not in building.exposed(draft)
+    declared = (PRIMARY not in group.main, not group.serves)
+    return (*declared, _on_loopback(group), _by_name(group.name), is_called, has_other_port)
 
 
-def _on_loopback(service: Data) -> bool:
-    ports = listed(service.get("ports"))
-    addresses = [port.get("host_ip", "") if isinstance(port, dict) else str(port) for port in ports]
-    return bool(addresses) and all(map(_LOOPBACK.match, addresses))
+def _on_loopback(group: Group) -> bool:
+    """Tell whether only the machine itself reached the port that would get the route."""
+    return group.draft.listens[0][0] in building.on_loopback(group.main)
 
 
 def _close(group: Group, is_likely: bool) -> None:
@@ -112,34 +147,52 @@ def _close(group: Group, is_likely: bool) -> None:
     draft, where = group.draft, place(group.name)
     draft.routed = False
     if is_likely:
-        evidence = f"{where} makes it reachable, but only the application's front gets a route unasked"
-        answers = Answer("No, only other services call it"), Answer("Yes, anyone may", {"resources": ROUTE})
-        draft.question(Topic.EXPOSURE, f"Must browsers reach {draft.name}?", evidence, *answers)
+        _offer_route(draft, f"{where} makes it reachable, but only the application's front gets a route unasked")
     else:
         line = f"./slipway local kubectl port-forward; for everybody, resources: {score_text.flow(ROUTE)}"
         draft.note(where, group.name, "gets no route, because it is not the application's front", line)
 
 
-def _ask_who(front: Group, proxies: Sequence[Proxy]) -> None:
+def _offer_route(draft: Draft, evidence: str) -> None:
+    answers = Answer("No, only other services call it"), Answer("Yes, anyone may", {"resources": ROUTE})
+    draft.question(Topic.EXPOSURE, f"Must browsers reach {draft.name}?", evidence, *answers)
+
+
+def _ask_who(front: Group, proxies: Sequence[Proxy], has_rivals: bool) -> None:
     draft: Draft = front.draft
-    reasons = [rule for removed in proxies for rule in _rules(removed, front)]
-    if _on_loopback(front.main) and not front.serves:
+    reasons = [*_rules_in_labels(front), *(rule for removed in proxies for rule in _rules(removed))]
+    if _on_loopback(front) and not front.serves:
         reasons.append(f"{place(front.name)} publishes it only on the machine itself")
+    if has_rivals and not front.serves and is_sideline(front.name, front.main):
+        reasons.append(f"{place(front.name)} has a command of its own, and nothing shows that it is the front")
     if reasons:
         evidence = "; ".join(list(dict.fromkeys(reasons))[:4]) + "; the route is open to all, at every path"
         rebuilt = Answer("Some people, or only some paths", do="check that in the program, or give the route a `path`")
         draft.question(Topic.EXPOSURE, f"Who may reach {draft.name}?", evidence, _ANYONE, _LOGIN, rebuilt)
 
 
-def _rules(removed: Proxy, front: Group) -> Iterator[str]:
+def _rules_in_labels(front: Group) -> Iterator[str]:
+    """They also count for a proxy that runs outside the application."""
+    if guard := _GUARD.search(_tags(front.main)):
+        yield f"{place(front.name)}: {front.name} has `{guard[0].lstrip('.')}`"
+    for labels in (front.main.get("labels"), (front.main.get("deploy") or {}).get("labels")):
+        pairs = [Word(f"{key}={text}", place(key)) for key, text in labels.items()] if isinstance(labels, dict) else []
+        for label in pairs or listed(labels or None):
+            if (rule := _RULE.search(label)) and _ONLY_A_HOST.sub("", rule[1]):
+                yield f"{place(label)} has a rule that asks for more than a host"
+
+
+def _rules(removed: Proxy) -> Iterator[str]:
     """Yield each sign that the proxy turned somebody away."""
-    if guard := _GUARD.search(repr([removed.service, _tags(front.main)])):
+    if guard := _GUARD.search(repr(removed.service)):
         yield f"{place(removed.name)}: {removed.name} has `{guard[0].lstrip('.')}`"
     for file, text in removed.texts.items():
         if not text:
             yield f"{file}, with the rules of {removed.name}, can't be read"
         elif file.endswith((".yml", ".yaml", ".toml")):
             yield from [f"{file} has `{guard[0]}`"] if (guard := _GUARD.search(text)) else []
+            if any(_ONLY_A_HOST.sub("", rule) for rule in re.findall(r"(?m)^[ \t]*rule ?[:=](.*)", text)):
+                yield f"{file} has a rule that asks for more than a host"
         else:
             yield from (f"{word.where} has `{word}`" for word in _unknown_directives(file, text))
     whole = "\n".join(removed.texts.values())

@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import declared, toml_file
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, declared, toml_file
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Declared, below
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.entry import Entry
@@ -18,6 +18,8 @@ NAME = "fly.toml"
 _PORT = 8080
 _MEGABYTES = {"shared-cpu": 256, "performance": 2048}
 """The memory for each core of a size."""
+_PRIVATE = re.compile(r"(?:\A|(?<=[\s/@,=\"']))[\w.-]{1,200}\.(?:internal|flycast)(?![\w.-])")
+"""The names that only Fly's own network resolves. Source: https://fly.io/docs/networking/private-networking/."""
 _SERVICES = "http_service services"
 _CHECKS = "http_service.checks services.http_checks checks.* checks"
 REASONS = (
@@ -104,8 +106,22 @@ def read(folder: Folder, file: str) -> Declared:
     if top["machine_config"] or top["experimental"]["machine_config"]:
         evidence = f"{file} has machine_config, which init does not read"
         result.ask_for_process("the further containers of the machine", evidence, "add them under containers")
+    result.kept = [name for name, service in result.services.items() if "image" in service]
+    _private_hosts(shared["environment"], result)
     result.notes += top.left(REASONS)
     return result
+
+
+def _private_hosts(variables: dict[str, Word], result: Declared) -> None:
+    """A database at such a host becomes a resource, as one of a compose file does."""
+    for value in variables.values():
+        kind = connections.kind_of(value)
+        for host in _PRIVATE.findall(value):
+            if kind:
+                server = {"image": "rabbitmq" if kind == "amqp" else kind, "hostname": host}
+                result.services.setdefault(Word(host, value.where), server)
+            else:
+                result.gone[host] = "a host of Fly's private network"
 
 
 def _shared(top: Entry) -> Data:

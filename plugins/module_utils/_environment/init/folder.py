@@ -82,6 +82,9 @@ class Folder:
         if stray := re.search(r"[\x00-\x08\x0e-\x19\x1b-\x1f]", found):
             line = found.count("\n", 0, stray.start()) + 1
             raise refuse([Problem(name, line, 1, "", f"has the control character {stray[0]!r}", "remove it")])
+        if conflict := re.search(r"(?m)^<{7} ", found):
+            line = found.count("\n", 0, conflict.start()) + 1
+            raise refuse([Problem(name, line, 1, "", "has the marker of a merge conflict", "resolve the conflict")])
         return found
 
     def glance(self, name: str) -> str:

@@ -85,9 +85,11 @@ def usual(folder: Folder) -> str:
 def read(project: Project, file: str) -> Declared:
     """``file``: the main file, or a destination, which is merged into it."""
     result = Declared(list(dict.fromkeys([joined(posixpath.dirname(file), "deploy.yml"), file])))
-    data = None
+    data, conditional = None, set[str]()
     for name in result.files:
-        data = _merged(data, _parsed(project, name, result))
+        plain = erb.removed(project.folder.text(name), name, project.hidden)
+        data = _merged(data, _parsed(plain, name, result))
+        conditional |= {f"{name}:{line}" for line in plain.conditional}
     top = Entry(data, f"{result.files[0]}:1")
     if not top["service"] and not top["servers"]:
         raise InvalidInput(f"{file} has neither `service` nor `servers`; add them, or remove the file")
@@ -95,6 +97,7 @@ def read(project: Project, file: str) -> Declared:
         if name.startswith("x-"):  # it counts where an alias repeats it
             fragment.take()
     _roles(top, result)
+    _ask_about_conditions(conditional, result)
     machines = _accessories(top, result)
     for service in result.services.values():
         variables = service["environment"]
@@ -104,8 +107,18 @@ def read(project: Project, file: str) -> Declared:
     return result
 
 
-def _parsed(project: Project, file: str, result: Declared) -> Any:
-    plain = erb.removed(project.folder.text(file), file, project.hidden)
+def _ask_about_conditions(conditional: set[str], result: Declared) -> None:
+    """``conditional``: the places that ERB may leave out. A variable there may be meant only for a demonstration."""
+    variables = [name for service in result.services.values() for name in service["environment"]]
+    unsure = sorted({name for name in variables if place(name) in conditional} - result.secrets)
+    if unsure:
+        text = unmarked(f"Should production have these values of {', '.join(unsure)}?")
+        evidence = f"{place(unsure[0])} stands under a condition of ERB, whose first branch counts"
+        answers = Answer("No", do="remove or change them under `variables`"), Answer("Yes")
+        result.questions.append(Question(Topic.DEBUG, text, evidence, answers))
+
+
+def _parsed(plain: erb.Plain, file: str, result: Declared) -> Any:
     for code in plain.code:
         why = "is not run; of a condition, the first branch counts"
         result.notes.append(Note(f"{file}:{code.line}", "ERB", why, "the lines of production instead", True))
@@ -141,6 +154,7 @@ def _roles(top: Entry, result: Declared) -> None:
         switch = role["proxy"] if role["proxy"].value is not None else role["traefik"]
         is_on = switch.is_map or switch.text() == "true"
         if is_on or (name == primary and switch.value != "false"):
+            service |= {declared.PRIMARY: True} if name == primary else {}
             _proxy([switch, top["proxy"]] if switch.is_map else [top["proxy"]], top["healthcheck"], service, result)
         result.services[name] = service
 
@@ -209,8 +223,8 @@ def _proxy(proxies: Sequence[Entry], older: Entry, service: Data, result: Declar
     proxies = [proxy for proxy in proxies if proxy.is_map]
     named = [*(proxy["app_port"] for proxy in proxies), older["port"]]
     ports = [Word(str(port.number(1)), port.where) for port in named if port.number(1)]
-    if ports or (proxies and not any(named)):
-        service["ports"] = ports[:1] or [Word("80", proxies[0].where)]
+    if ports or (proxies and not any(named)) or declared.PRIMARY not in service:
+        service["ports"] = ports[:1] or [Word("80", [*proxies, older][0].where)]
     else:
         result.serves = True
     check = next(filter(None, [*(proxy["healthcheck"] for proxy in proxies), older]), older)
@@ -223,9 +237,6 @@ def _proxy(proxies: Sequence[Entry], older: Entry, service: Data, result: Declar
         result.hosts |= set(re.findall(r"[\w-]+(?:\.[\w-]+)+", hosts))
         if paths := [*proxy["path_prefix"].texts(), *proxy["path_prefixes"].texts()]:
             result.questions.append(_about_access(f"{paths[0].where} passes only {', '.join(paths)}"))
-    rules = [key for key, text in service.get("labels", {}).items() if "middlewares" in key or "Path" in text]
-    if rules:
-        result.questions.append(_about_access(f"{place(rules[0])} has a rule for Traefik, which is left out"))
 
 
 def _about_access(evidence: str) -> Question:

@@ -17,6 +17,7 @@ _AT_THE_TOP = re.compile(
 )
 _STARTS_THE_SERVER = re.compile(r"\b(?:FastAPI|Flask|express|ListenAndServe|gin\.Default|echo\.New|CreateBuilder)\(")
 _MOUNTS_BELOW = re.compile(r"StripPrefix|\.Route\(|\.Mount\(|PathPrefix\(|Router\(\)|DispatcherMiddleware")
+_CONTEXT_PATH = re.compile(r"\bcontext-?[pP]ath\s*[=:]\s*(\S+)")
 _IN_FILES = {
     "config/routes.rb": r"""(?m)^  ?get ["']/?([\w/-]+)["'](?: =>|, to:) ["']rails/health#show""",
     "bootstrap/app.php": r"""\bhealth: ["']/([\w/-]+)["']""",
@@ -27,6 +28,8 @@ def path(draft: Draft) -> str:
     """Return the path, or "". One that the program's own code shows is marked as a guess."""
     if images.name_of(draft.image.base) == "nginx-unprivileged":
         return "/"
+    if draft.source.needs("spring-boot-starter-actuator"):
+        return _of_spring(draft)
     if certain := _of_a_framework(draft.source):
         return certain
     for file, text in draft.source.code.items():
@@ -38,10 +41,24 @@ def path(draft: Draft) -> str:
     return ""
 
 
+def _of_spring(draft: Draft) -> str:
+    """The actuator lies below the path of the whole program."""
+    source = draft.source
+    is_moved = any(map(source.mentions, ("management.server", "base-path", "management:")))
+    if is_moved or source.needs("spring-boot-starter-security"):
+        return ""
+    given = [value for name, value in draft.given.items() if re.fullmatch("SERVER_SERVLET_CONTEXT_?PATH", name)]
+    prefixes = set(given) or {match[1] for _, match in source.lines_with(_CONTEXT_PATH)}
+    if not prefixes:
+        return "/actuator/health"
+    prefix = prefixes.pop().strip("\"'").rstrip("/")
+    if prefixes or not re.fullmatch(r"(?:/[\w.-]+)*", prefix):
+        return ""
+    draft.guess((*CONTAINER, "readinessProbe"), "the probe", f"the settings put the program below {prefix}/")
+    return f"{prefix}/actuator/health"
+
+
 def _of_a_framework(source: Source) -> str:
-    if source.needs("spring-boot-starter-actuator"):
-        moved = any(map(source.mentions, ("management.server", "base-path", "context-path", "management:")))
-        return "" if moved or source.needs("spring-boot-starter-security") else "/actuator/health"
     if source.needs("quarkus-smallrye-health"):
         return "" if any(map(source.mentions, ("root-path", "quarkus.management"))) else "/q/health/ready"
     if source.mentions('get "up" => "rails/health#show"'):

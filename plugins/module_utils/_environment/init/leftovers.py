@@ -21,6 +21,15 @@ def check(group: Group) -> None:
     copied.ask_about_keys(group.draft, files)
     _name_hosts(group, files)
     _name_paths(group.draft)
+    _name_hidden_key(group.draft)
+
+
+def _name_hidden_key(draft: Draft) -> None:
+    """Rails prefers the variable to the key in its credentials. Source: Rails::Application#secret_key_base."""
+    is_generated = "SECRET_KEY_BASE" in draft.variables.keys() - draft.given.keys()
+    if is_generated and "RAILS_MASTER_KEY" in draft.given:
+        why = "is generated, and replaces the key in the credentials, so old cookies and signed links stop working"
+        draft.ask("", "SECRET_KEY_BASE", why, "remove the variable and its resource, to keep the key that you have")
 
 
 def _name_hosts(group: Group, files: dict[str, str]) -> None:

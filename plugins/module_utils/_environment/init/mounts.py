@@ -11,7 +11,7 @@ from collections import Counter
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import FILE_BYTES
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.writable import OF_THE_SYSTEM
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, passwords, running, scripts
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, interpolation, passwords, running, scripts
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Data, Draft, label, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import joined, leaves, place
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
@@ -22,6 +22,8 @@ _TEMPORARY = re.compile(r"/(?:tmp|run|var/(?:tmp|run|cache|lock))(?:/.*)?")
 _OF_PACKAGES = re.compile(r"(?:.*/)?(?:node_modules|\.?venv|vendor|bundle|\.next|\.m2|\.gradle|target|site-packages)")
 _OF_DATA = r"[._]?(?:[^/]*[_-])?(?:data|uploads|media|storage)"
 _OF_FRAMEWORKS = {"rails": ("tmp", "log"), "next": (".next/cache",), "laravel/framework": ("storage/logs",)}
+_OF_THE_NODE = re.compile(r"/(?:dev|proc|sys|run|var/run|var/lib/docker)(?:/.*)?|.*\.sock|/")
+_OF_SETTINGS = re.compile(r"/(?:etc|usr|lib)/.*")
 _SIZE = "100Mi"
 
 
@@ -37,8 +39,53 @@ def _is_of_the_system(path: str) -> bool:
     return path == "/" or any(f"{path}/".startswith(f"{each}/") for each in (*OF_THE_SYSTEM, "/bindings"))
 
 
-def named(service: Data) -> set[str]:
-    return {each["source"] for each in service.get("volumes", []) if each.get("source")}
+def named(*services: Data) -> set[str]:
+    return {each["source"] for service in services for each in service.get("volumes", []) if each.get("source")}
+
+
+def lasts(draft: Draft, item: Data) -> bool:
+    """Tell whether a mount keeps data. Its author wanted that, so it counts even in a folder such as /tmp."""
+    source, target = item.get("source", ""), joined("/", item.get("target", ""))
+    if MARK.search(target) or target == "/" or _OF_PACKAGES.fullmatch(target):
+        return False
+    if item["type"] == "volume":
+        return bool(source) or not _TEMPORARY.fullmatch(target)
+    if item["type"] != "bind" or _is_read_only(item) or _is_file(draft, source, target):
+        return False
+    is_named = bool(re.fullmatch(_OF_DATA, posixpath.basename(source)))
+    if not _is_outside(source):
+        return is_named or _is_empty(draft, source)
+    is_foreign = _OF_THE_NODE.fullmatch(source) or _OF_SETTINGS.fullmatch(source) or _is_of_the_system(target)
+    return not is_foreign and (is_named or not _hides_source(draft, target))
+
+
+def _is_read_only(item: Data) -> bool:
+    return bool(item.get("read_only", "").lower() == "true")
+
+
+def _is_outside(source: str) -> bool:
+    return leaves(source) or bool(MARK.search(source) or re.match(r"[A-Z]:", source))
+
+
+def _is_file(draft: Draft, source: str, target: str) -> bool:
+    """Of a path that is not here, the name must tell, or an example beside it."""
+    folder = draft.project.folder
+    if not _is_outside(source):
+        if folder.is_file(source) or folder.is_folder(source):
+            return folder.is_file(source)
+        if interpolation.example(folder, source):
+            return True
+    name = posixpath.basename(target if MARK.search(source) else source)
+    return bool(re.search(r"\.\w+\Z", name)) and not re.fullmatch(_OF_DATA, name)
+
+
+def _is_empty(draft: Draft, source: str) -> bool:
+    files = [each for each in draft.project.folder.below(source) if not posixpath.basename(each).startswith(".")]
+    return not files and not any(draft.project.folder.path(source).glob("[!.]*"))
+
+
+def _hides_source(draft: Draft, path: str) -> bool:
+    return any(joined(draft.image.workdir, file).startswith(f"{path}/") for file in draft.source.files)
 
 
 def describe(draft: Draft, service: Data, top: Data, users: Counter[str], pods: Counter[str]) -> None:
@@ -77,9 +124,8 @@ def of_image(draft: Draft, service: Data) -> None:
 
 def _unknown_folder(draft: Draft, path: str) -> None:
     """No name proves that a folder may end with its pod. A refused write is loud, and a volume loses nothing."""
-    hides = any(joined(draft.image.workdir, file).startswith(f"{path}/") for file in draft.source.files)
     is_data = re.fullmatch(rf".*/{_OF_DATA}", path)
-    if _PASSING.fullmatch(path) or _is_of_the_system(path) or (hides and not is_data):
+    if _PASSING.fullmatch(path) or _is_of_the_system(path) or (_hides_source(draft, path) and not is_data):
         line = f"metadata.slipway.writable: {{{path}: {_SIZE}}} if its files may end with the pod, or else a volume"
         draft.ask("", path, "is made for the program, but is read-only", line)
     else:
@@ -113,46 +159,74 @@ def _documented(draft: Draft) -> list[str]:
 
 
 def check_sqlite(draft: Draft) -> None:
+    """Call it after all other questions: the answer must fit a process that one of them adds."""
     stores = any(each["type"] in ("postgres", "mysql", "volume") for each in draft.resources.values())
     named = "sqlite" in repr([draft.variables, draft.image.variables]).lower() + draft.source.packages
-    if not stores and (named or draft.source.file_with(r"[\"'/.]sqlite|import sqlite3")):
-        volume = lines((*CONTAINER, "volumes", "/data"), {"source": "${resources.data}"})
-        volume["resources"] = {"data": {"type": "volume"}}
-        keep = Answer("Yes", volume, "let the program keep its file in /data")
-        evidence = "the source or its settings name SQLite, and the service has neither a volume nor a database"
-        draft.question(Topic.DATA, "Does the program keep its data in SQLite?", evidence, keep, Answer("No"))
+    if not draft.source.below or stores or not (named or draft.source.file_with(r"[\"'/.]sqlite|import sqlite3")):
+        return
+    volume = lines((*CONTAINER, "volumes", "/data"), {"source": "${resources.data}"})
+    volume["resources"] = {"data": {"type": "volume"}}
+    do = "let the program keep its file in /data"
+    if _may_have_several_pods(draft):
+        volume["resources"]["data"]["class"] = "shared"
+        do += "; several pods then write to it, so a postgres is safer"
+    evidence = "the source or its settings name SQLite, and the service has neither a volume nor a database"
+    answers = Answer("Yes", volume, do), Answer("No")
+    draft.question(Topic.DATA, "Does the program keep its data in SQLite?", evidence, *answers)
+
+
+def _may_have_several_pods(draft: Draft) -> bool:
+    answers = [answer for question in draft.questions for answer in question.answers]
+    settings = [draft.ours, *(answer.lines.get("metadata", {}).get("slipway", {}) for answer in answers)]
+    is_asked = any(question.topic is Topic.PROCESSES for question in draft.questions)
+    has_processes = any(given.keys() & {"processes", "cron"} for given in settings)
+    return is_asked or has_processes or draft.item.get("replicas", 1) > 1
 
 
 def _volume(draft: Draft, item: Data, shared: bool, several: bool) -> None:
     source, target, where = item.get("source", ""), joined("/", item.get("target", "")), place(item.get("target"))
-    more = {"class": "shared"} if several or shared else {}
-    if MARK.search(source + target) or target == "/" or item["type"] not in ("bind", "volume", "tmpfs"):
-        draft.ask(
-            where,
-            "the volume",
-            "has no known source and target",
-            'volumes: {/PATH: {source: "${resources.NAME}"}}',
-        )
+    if lasts(draft, item):
+        name = posixpath.basename(target if MARK.search(source) else source or target)
+        more = {"class": "shared"} if several or shared else {}
+        _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
+        if item["type"] == "bind" or _PASSING.fullmatch(target) or _TEMPORARY.fullmatch(target):
+            _mark_volume(draft, target)
+    elif MARK.search(source + target) or target == "/" or item["type"] not in ("bind", "volume", "tmpfs"):
+        line = 'volumes: {/PATH: {source: "${resources.NAME}"}}'
+        draft.ask(where, "the volume", "has no known source and target", line)
     elif _OF_PACKAGES.fullmatch(target):
         draft.note(where, target, "a volume would hide the packages of the image")
-    elif item["type"] == "bind" and leaves(source):
-        draft.ask(
-            where,
-            target,
-            "is outside the folder, and a pod shares nothing with its node",
-            "COPY in the Containerfile",
-        )
-    elif item["type"] == "bind" and draft.project.folder.is_file(source) and not _is_copied(draft, source, target):
-        _config(draft, item, {"file": source})
-    elif item["type"] == "tmpfs" or _TEMPORARY.fullmatch(target):
+    elif item["type"] != "bind":
         writable(draft, target, running.size(item.get("tmpfs", {}).get("size")))
-    elif item["type"] == "bind" and not _is_data(draft, source, item):
-        _folder_of_project(draft, source, target, where)
+    elif _is_outside(source):
+        why = "is outside the folder, and a pod shares nothing with its node"
+        instead = _as_a_file(target) if _is_file(draft, source, target) else "COPY in the Containerfile, but no keys"
+        draft.ask(where, target, why, "" if _OF_THE_NODE.fullmatch(source) else instead)
+    elif _is_file(draft, source, target):
+        _file_of_project(draft, item, source, target)
+    elif _TEMPORARY.fullmatch(target):
+        writable(draft, target)
     else:
-        name = posixpath.basename(source or target)
-        _keep(draft, name, target, item, more | ({"id": label(name)} if shared else {}))
-        if item["type"] == "bind" or _PASSING.fullmatch(target):
-            _mark_volume(draft, target)
+        _folder_of_project(draft, source, target, where)
+
+
+def _as_a_file(target: str) -> str:
+    """Nobody has seen the file, so it may hold keys."""
+    mount = f'files: {{{target}: {{content: "${{resources.NAME.value}}"}}}}'
+    return f"{mount} with the resource NAME: {{type: secret, class: own}}; without keys, {{source: FILE}} will do"
+
+
+def _file_of_project(draft: Draft, item: Data, source: str, target: str) -> None:
+    where = place(item.get("target"))
+    if not draft.project.folder.is_file(source):
+        draft.ask(where, target, f"is not mounted, because the file {source} is missing", _as_a_file(target))
+    elif not _is_copied(draft, source, target):
+        _config(draft, item, {"file": source})
+    elif _is_in_image(draft, source, target):
+        instead = "" if _is_read_only(item) else "if the program writes to it, move it to a volume"
+        draft.note(where, target, "is not mounted, because the image has this file, read-only", instead)
+    else:
+        _folder_of_project(draft, source, target, where)
 
 
 def _folder_of_project(draft: Draft, source: str, target: str, where: str) -> None:
@@ -182,19 +256,10 @@ def _is_copied(draft: Draft, source: str, target: str) -> bool:
     )
 
 
-def _is_data(draft: Draft, source: str, item: Data) -> bool:
-    """A folder of the project holds data if it is empty, or is named so."""
-    files = [each for each in draft.project.folder.below(source) if not posixpath.basename(each).startswith(".")]
-    is_named = re.fullmatch(_OF_DATA, posixpath.basename(source))
-    is_empty = not files and not any(draft.project.folder.path(source).glob("[!.]*"))
-    is_file = re.search(r"\w\.\w+\Z", source) and not draft.project.folder.is_folder(source)
-    return item.get("read_only", "").lower() != "true" and bool(is_named or is_empty) and not is_file
-
-
 def _keep(draft: Draft, name: str, target: str, item: Data, more: Data) -> None:
     more = more | ({"params": {"size": item["size"]}} if "size" in item else {})
     mount: Data = {"source": f"${{resources.{draft.resource(name, {'type': 'volume', **more})}}}"}
-    mount |= {"readOnly": True} if item.get("read_only", "").lower() == "true" else {}
+    mount |= {"readOnly": True} if _is_read_only(item) else {}
     mount |= {"path": path} if (path := item.get("volume", {}).get("subpath")) else {}
     draft.container.setdefault("volumes", {})[target] = mount
     if any(f"{joined(draft.image.workdir, each)}/".startswith(f"{target}/") for each in draft.source.files):

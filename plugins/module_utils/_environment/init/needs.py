@@ -8,11 +8,13 @@ import re
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import connections, prisma
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import Need
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Project, Server
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, Project, Server
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.service import Group
 
 DATABASES = ("postgres", "mysql")
+_A_FILE = re.compile(r"[\w+]+:///(?!.*\bhost=)|(?:jdbc:)?(?:sqlite3?|file):")
+"""A URL without a server."""
 _NAMES = {"redis": "redis", "amqp": "broker", "s3": "bucket"}
 
 
@@ -39,7 +41,12 @@ def meet(group: Group, need: Need) -> None:
     if need.variables and len(elsewhere) == len(need.variables):
         return
     server = _server(group, need)
+    server.origin = need.where
     draft.use(server)
+    for name in [name for name in need.variables if _A_FILE.match(given.get(name) or "")]:
+        unset[name] = need.variables[name]
+        why = f"{need.where} declares this resource for production, so it replaces the database in a file"
+        draft.guess((*CONTAINER, "variables", name), name, why)
     if need.extensions and server.type == "postgres":
         params = server.more.setdefault("params", {})
         params["extensions"] = sorted({*params.get("extensions", ()), *need.extensions})

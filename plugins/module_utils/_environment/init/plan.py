@@ -68,7 +68,7 @@ def make(project_dir: Path, environment: Path | None, named: Path, choices: Choi
             return planned
         for draft in drafts:
             if not project.folder.has(joined(draft.folder, FILE_NAME)):
-                _answer(draft, ask)
+                _answer(draft, ask, partial(_plan, project_dir, environment, project, drafts))
         return _plan(project_dir, environment, project, drafts)
     except InvalidInput as error:
         raise InvalidInput(_public(project, error.message)) from None
@@ -80,18 +80,30 @@ def _hide_passwords(draft: Draft) -> None:
     draft.guesses = [replace(guess, what=hide(guess.what), why=hide(guess.why)) for guess in draft.guesses]
 
 
-def _answer(draft: Draft, ask: Ask) -> None:
+def _answer(draft: Draft, ask: Ask, check: Callable[[], Plan]) -> None:
     """An answer with work left to do keeps its question open, and becomes its only one."""
     unanswered = []
     for question in draft.questions:
         answer = ask(draft.name, question)
-        if answer is None:
+        if answer is None or not _take(draft, question, answer, check):
             unanswered.append(question)
-            continue
-        draft.answers.append(answer)
-        if answer.do:
+        elif answer.do:
             unanswered.append(replace(question, answers=(replace(answer, lines={}),)))
     draft.questions = unanswered
+
+
+def _take(draft: Draft, question: Question, answer: Answer, check: Callable[[], Plan]) -> bool:
+    """Add an answer, unless the first check refuses it. So it can't cost the others."""
+    draft.answers.append(answer)
+    try:
+        if answer.lines:
+            check()
+    except InvalidInput:
+        draft.answers.pop()
+        why = f"stays open, because the lines of `{answer.text}` do not fit the rest of score.yaml"
+        draft.ask("", question.text, why, "add them by hand; the next run names the conflict")
+        return False
+    return True
 
 
 def _plan(project_dir: Path, environment: Path | None, project: Project, drafts: Sequence[Draft]) -> Plan:

@@ -5,11 +5,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import commands, compose, images
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Note, Project
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import Passwords
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, Word, leaves, place
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, Passwords
 
 _COMPOSE = [
     f"{start}{word}.{end}"
@@ -18,7 +19,34 @@ _COMPOSE = [
     for end in ("yaml", "yml")
 ]
 DOCKERFILES = ("Dockerfile.prod", "Dockerfile.production", "Dockerfile-prod", "prod.Dockerfile")
+FLY = tuple(f"fly{gap}{word}.toml" for word in ("production", "prod") for gap in ".-")
+_NAMED_FOR_DEVELOPMENT = re.compile(r"(?i)(?<![a-z])(?:dev|development|local|debug)(?![a-z])")
+_NAMED_FOR_PRODUCTION = re.compile(r"(?i)(?<![a-z])(?:prod|production|release)(?![a-z])")
+_OF_THE_BUILD = re.compile(r"(?i)build|dep|base|install|modules")
 _DEVELOPMENT = re.compile(r"(?i)[=:] *[\"']?(?:development|dev|local)\b|DEBUG[=:] *[\"']?(?:true|1)|\bdevelop:")
+
+
+def is_for_development(name: str) -> bool:
+    return bool(_NAMED_FOR_DEVELOPMENT.search(name))
+
+
+def stage(stages: Sequence[str]) -> str:
+    """Return the last stage that is named for production, or "". One such as `prod-deps` only prepares it."""
+    named = [name for name in stages if _NAMED_FOR_PRODUCTION.search(name) and not _OF_THE_BUILD.search(name)]
+    return named[-1] if named else ""
+
+
+def env_files(project: Project, services: dict[str, Data]) -> None:
+    """Replace each `env_file` for development by its twin for production."""
+    for item in [item for service in services.values() for item in service.get("env_file", [])]:
+        file = item["path"]
+        if MARK.search(file) or leaves(file) or not is_for_development(file):
+            continue
+        twins = [_NAMED_FOR_DEVELOPMENT.sub(word, file) for word in ("production", "prod")]
+        if twin := project.folder.first(".", *twins):
+            item["path"] = Word(twin, place(file))
+            why = f"{twin} takes its place, because files for production come first"
+            project.notes.append(Note(place(file), file, why, "its values under `variables` in the item of local"))
 
 
 def compose_files(project: Project) -> list[str]:

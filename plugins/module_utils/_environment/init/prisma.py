@@ -45,13 +45,20 @@ class Schema:
 
 
 def read(source: Source) -> Schema | None:
-    """Return the first schema of a source, with the usual places first."""
-    files = sorted((file for file in source.files if file.endswith(".prisma")), key=lambda file: file not in _USUAL)
-    for file in files if source.needs("prisma") or set(files) & set(_USUAL) else ():
+    """Return the first schema of a source, with the one that its settings name and the usual places first."""
+    config = source.first(*_CONFIGS)
+    named = tuple(map(joined, re.findall(r"""\bschema:\s*["'`]([^"'`\n]+)""", source.text(config))))
+    files = [file for file in source.files if file.endswith(".prisma")]
+    files.sort(key=lambda file: (not file.startswith(named), file not in _USUAL))
+    is_used = config or source.needs("prisma") or any(file in _USUAL or file.startswith("prisma/") for file in files)
+    for file in files if is_used else ():
         path = joined(source.below, file)
         text = _COMMENT.sub(lambda part: part[1] or "\n" * part[0].count("\n"), source.folder.text(path))
         if start := _START.search(text.replace("\ufeff", " ")):
             fields = _fields(text, start.end(), path)
+            if second := _START.search(text, start.end()):
+                line = text.count("\n", 0, second.start()) + 1
+                raise refuse([Problem(path, line, 1, "datasource", "is the second one", "keep one")])
             folder = posixpath.dirname(file).removesuffix("/schema")
             below = [name for name in source.files if name.startswith(folder) and name.endswith("/migration.sql")]
             return Schema(file, _provider(fields, path), fields, _variables(source, fields), tuple(below))
@@ -102,7 +109,8 @@ def need(draft: Draft, schema: Schema) -> Need | None:
         draft.question(Topic.KEYS, "Does the schema's password open a database?", evidence, change, Answer("No"))
     if schema.provider not in _TYPES:
         if schema.provider != "sqlite":
-            draft.ask(schema.provider.where, schema.provider, "the platform has no such resource", connections.EXISTING)
+            advice = connections.existing(schema.provider, *schema.variables[:1])
+            draft.ask(schema.provider.where, schema.provider, "the platform has no such resource", advice)
         return None
     scripts = " ".join(map(draft.source.text, schema.migrations))
     items = re.findall(r'(\w+)(?:\((?:[^)]*map:\s*"([\w-]+)")?[^)]*\))?', schema.fields.get("extensions", "")[:2000])

@@ -35,7 +35,10 @@ _OF_A_PROCESS = ("user", "tmpfs", "configs", "secrets", "annotations")
 
 @dataclass(eq=False)
 class Group:
-    """``main``: a service of a compose file. ``others``: those with its image. ``serves``: it needs a route."""
+    """``main``: a service of a compose file. ``others``: those with its image. ``serves``: it needs a route.
+
+    ``replicas``: the number that another file declares, or 0.
+    """
 
     draft: Draft
     main: Data
@@ -44,6 +47,7 @@ class Group:
     serves: bool = False
     start: list[str] = field(default_factory=list)
     name: str = ""
+    replicas: int = 0
 
 
 def prepare(group: Group) -> None:
@@ -79,8 +83,11 @@ def describe(group: Group, application: compose.Application, users: Counter[str]
     lasting = [each for name, each in group.others.items() if not _migrates(draft, name, each, application)]
     running_pods = [each for each in (main, *lasting) for _ in range(min(_replicas(each), 2))]
     pods = Counter(name for each in running_pods for name in mounts.named(each))
-    mounts.describe(draft, main, application.data, users, pods)
-    mounts.of_image(draft, main)
+    of_processes = _volumes_of_processes(group, lasting)
+    pods.update(item["source"] for item in of_processes)  # the main container mounts them, too
+    mounting = main | {"volumes": [*main.get("volumes", []), *of_processes]}
+    mounts.describe(draft, mounting, application.data, users, pods)
+    mounts.of_image(draft, mounting)
     variables.describe(draft, variables.of(main, application.values), main.get("env_file", []))
     if line := group.procfile.pop("release", None):
         commands.migrate(draft, commands.of_line(line, line.where), line.where)
@@ -95,7 +102,39 @@ def describe(group: Group, application: compose.Application, users: Counter[str]
     if (text := _count(main)) != str(max(_replicas(main), 1)):
         draft.note(place(text), "the number of replicas", "is unknown or 0", "replicas: NUMBER in the inventory's item")
     _annotations(draft, main)
-    _finish(draft, main)
+    _share_volumes(draft, any(mounts.lasts(draft, item) for each in lasting for item in each.get("volumes", [])))
+    _finish(group)
+
+
+def _volumes_of_processes(group: Group, processes: Sequence[Data]) -> list[Data]:
+    """Return the volumes that only processes have. A process mounts what the main container does."""
+    by_target = {item.get("target"): item for item in group.main.get("volumes", [])}
+    added: list[Data] = []
+    for item in [item for process in processes for item in process.get("volumes", [])]:
+        if not item.get("source") or not mounts.lasts(group.draft, item):
+            continue
+        present = by_target.setdefault(item.get("target"), item)
+        if present is item and item not in (*added, *group.main.get("volumes", [])):
+            added.append(item)
+        elif present.get("source") != item["source"]:
+            evidence = f"{place(item['target'])} gives a process its own volume, but all get the main container's"
+            apart = Answer("No", do="give that process a score.yaml of its own, in another folder")
+            text = f"May all processes share {item['target']}?"
+            group.draft.question(Topic.DATA, text, evidence, Answer("Yes"), apart)
+    return added
+
+
+def _share_volumes(draft: Draft, processes_need_one: bool) -> None:
+    """A process gets all volumes or none, and only shared ones."""
+    single = [each for each in draft.resources.values() if each["type"] == "volume" and "class" not in each]
+    processes = draft.ours.get("processes", {}).values()
+    if single and processes and processes_need_one:
+        for volume in single:
+            volume["class"] = "shared"
+        draft.item.setdefault("replicas", 1)  # the program may expect to be alone in them
+    elif single:
+        for process in processes:
+            process["volumes"] = False
 
 
 def _count(service: Data) -> str:
@@ -144,10 +183,12 @@ def _other(group: Group, name: str, service: Data, application: compose.Applicat
     own = {key: text for key, text in differing.items() if text != draft.variables.get(key)}
     for key in [key for key in (*_OF_A_PROCESS, "env_file") if key in service and service[key] != group.main.get(key)]:
         draft.ask(where, f"{key} of {name}", "a process has that of the main container", "the same for both")
-    for source in sorted(mounts.named(service) - mounts.named(group.main)):
-        why = "a process has the volumes of the main container"
-        draft.ask(where, f"the volume {source} of {name}", why, "it under `volumes` there")
-    if not _migrates(draft, name, service, application):
+    is_process = not _migrates(draft, name, service, application)
+    carried = {item.get("source") for item in service.get("volumes", []) if is_process and mounts.lasts(draft, item)}
+    for source in sorted(mounts.named(service) - mounts.named(group.main) - carried):
+        why = "a process mounts only what the main container does"
+        draft.ask(where, f"the mount {source} of {name}", why, "files: {/PATH: {source: FILE}} in that container")
+    if is_process:
         _worker(group, name, service, own)
         return
     for key in sorted(own.keys() & draft.variables.keys()):
@@ -210,18 +251,15 @@ def _procfile(group: Group) -> None:
             _process(draft, Word(name, line.where), "command", words, {"resources": amounts} if amounts else {})
 
 
-def _finish(draft: Draft, main: Data) -> None:
+def _finish(group: Group) -> None:
+    draft, main = group.draft, group.main
     kinds = {each["type"] for each in draft.resources.values()}
     if kinds & {"postgres", "mysql"} and "migrate" not in draft.ours and not prisma.migrate(draft):
-        _usual_migration(draft)
-    mounted = [each for each in draft.resources.values() if each["type"] == "volume" and "class" not in each]
-    for process in draft.ours.get("processes", {}).values() if mounted else ():
-        process["volumes"] = False
+        _usual_migration(draft, 0 if draft.has("volume") else group.replicas)
     started = repr([draft.ours, _program(draft, main)])
     if re.search(r"\b(?:p?np[mx]|yarn)\b", started) and "HOME" not in draft.image.variables:
         draft.variables.setdefault("HOME", "/tmp")  # they write there at each start
     if draft.source.below:
-        mounts.check_sqlite(draft)
         building.sync(draft)
     else:
         why = "runs without root on a read-only file system"
@@ -237,8 +275,8 @@ def _migration_by_mode(draft: Draft) -> str:
     return migrations[0] if migrations and scripts.look_at_mode(steps) else ""
 
 
-def _usual_migration(draft: Draft) -> None:
-    """Take the framework's migration, or say that none was found."""
+def _usual_migration(draft: Draft, replicas: int) -> None:
+    """Take the framework's migration, or say that none was found. ``replicas``: those that a file declares, or 0."""
     source, of_package = draft.source, recipes.scripts(draft.source) if draft.source.language == "Node" else {}
     script = next((name for name in ("migrate", "db:migrate", "migrate:deploy") if name in of_package), "")
     in_workdir = f"{posixpath.basename(draft.image.workdir)}/alembic.ini".lstrip("/")
@@ -261,7 +299,12 @@ def _usual_migration(draft: Draft) -> None:
     if switch:
         draft.variables.setdefault(switch, "1")
         why = f"{switch} lets the program run it at its start"
-    if draft.folder == source.below and "replicas" not in draft.item:
+    line = "metadata.slipway.migrate: {command: [PROGRAM, migrate]}"
+    if (pods := replicas or draft.item.get("replicas", 1)) > 1:
+        why += f", and its {pods} pods may then do so at the same time"
+        draft.ask("", "a migration", why, f"{line}, or replicas: 1 in the inventory's item")
+        return
+    if draft.folder == source.below:
         draft.item["replicas"] = 1  # two new pods would migrate at the same time
         why += ", so it gets one pod"
-    draft.note(draft.name, "a migration", why, "metadata.slipway.migrate: {command: [PROGRAM, migrate]}")
+    draft.note(draft.name, "a migration", why, line)

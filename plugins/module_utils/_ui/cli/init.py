@@ -131,7 +131,7 @@ def _listed(notes: Sequence[Note]) -> Iterator[str]:
     for note in sorted(notes, key=position):
         reasons.setdefault((note.why, note.instead), []).append(f"{note.where}: {note.what}".removeprefix(": "))
     for (why, instead), places in reasons.items():
-        yield from (f"  {each}" for each in places[:-1])
+        yield from (f"  {each}, and" for each in places[:-1])
         yield f"  {places[-1]}: {why}"
         yield from [f"    -> {instead}"] if instead else []
 
