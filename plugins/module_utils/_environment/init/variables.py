@@ -33,7 +33,6 @@ _ADDRESS = re.compile(
 )
 _OF_A_HOST = re.compile(r"(?i).*(?:HOST|HOSTNAME|SERVER|ADDR|ADDRESS|SERVICE)")
 _OF_A_SWITCH = re.compile(r"\A(?:DISABLE|ENABLE|USE|SKIP|ALLOW)_|_(?:ENABLED|DISABLED|AUTH)\Z|_IN_")
-_OF_ONE_PLATFORM = re.compile(r".*\.(?:internal|flycast|local)")
 _HOOK = re.compile(r"(?i)https://[^/]*hook[^/]*/.{8}|https://[^?]*/webhooks?/.{16}")
 """Whoever knows such an address may post to it."""
 _LISTED = 12
@@ -131,8 +130,6 @@ def _address(draft: Draft, name: str, value: str) -> str:
         return escaped(value[: found.start("host")]) + draft.call(peer, port) + escaped(value[found.end("host") :])
     if absent := draft.project.absent.get(found["host"]):
         draft.ask(place(name), name, f"leads to {absent}, which is left out", f"variables: {{{name}: ADDRESS}}")
-    elif _OF_ONE_PLATFORM.fullmatch(found["host"]):
-        draft.ask(place(name), name, f"names {found['host']}, but no such host exists here", "another address")
     elif re.fullmatch(r"(?!.*\b(?:example|localhost)\b).*\.[a-z]{2,}", found["host"]):
         line = f"metadata.slipway.egress: [{{address: {found['host']}, port: {port or 'PORT'}}}]"
         draft.ask(
@@ -161,7 +158,11 @@ def describe(draft: Draft, environment: Mapping[str, str], env_files: Sequence[D
     draft.variables |= {name: text for name, text in _expected(draft).items() if name not in given}
     if "envFile" in draft.ours:
         _take_refused(draft, new)
-    unset = sorted(filter(passwords.is_named, draft.source.asks_for - {*given, *draft.variables, "PWD"}))
+    _name_unset_secrets(draft)
+
+
+def _name_unset_secrets(draft: Draft) -> None:
+    unset = sorted(filter(passwords.is_named, draft.source.asks_for - {*draft.given, *draft.variables, "PWD"}))
     unset = [name for name in unset if not _OF_A_SWITCH.search(name)]
     if unset:
         more = f" and {len(unset) - _LISTED} more" if unset[_LISTED:] else ""
@@ -222,9 +223,6 @@ def _expected(draft: Draft) -> dict[str, str]:
     keys = set(filter(_RANDOM.fullmatch, reads)) | ({"SECRET_KEY_BASE"} if draft.source.needs("rails") else set())
     found |= {name: _value(draft, Word(name), "") for name in sorted(keys - draft.variables.keys())}
     found |= {name: "1" for name in _TO_THE_TERMINAL if name in reads}
-    if "SECRET_KEY_BASE" in keys and "RAILS_MASTER_KEY" in draft.given:
-        why = "is generated, and replaces the key in the credentials, so earlier sessions and signed links end"
-        draft.note(draft.name, "SECRET_KEY_BASE", why, "nothing in its place, to keep that key")
     if "DYNO" in reads and draft.source.first("Procfile"):
         found["DYNO"] = "web.1"
         draft.note(draft.name, "DYNO", "is set as on Heroku, because the source may choose production's settings by it")
