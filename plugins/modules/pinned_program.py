@@ -45,7 +45,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 path:
-  description: Absolute path of the program. It may not exist yet in check mode. Empty if no package is pinned for this machine's architecture.
+  description: Absolute path of the program. It may not exist yet in check mode. Empty if no package is pinned for this machine's system and architecture.
   returned: success
   type: str
   sample: /var/cache/slipway/packages/helm/9a8a3c1f0f5f3e52/helm

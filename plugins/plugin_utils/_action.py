@@ -149,6 +149,7 @@ class CoreAction(ActionBase):
         try:
             warnings = self._check_keywords(variables)
             with _variables.applied(_keywords.environment(self._task, self._templar)):
+                _variables.avoid_system_proxies()
                 result = self._carry_out(tmp, variables)
         except SlipwayError as error:
             return {"failed": True} | failure(error)

@@ -178,7 +178,7 @@ def bootstrap(
     """Run scripts/bootstrap where only basic programs and ``programs`` (name: shell script) exist."""
     folder = tmp_path / "bin"
     folder.mkdir(exist_ok=True)
-    for name in ("awk", "bash", "cut", "dirname", "env", "flock", "grep", "ln", "mkdir", "readlink", "rm", "sed", "sha256sum", "tail", "touch"):
+    for name in ("awk", "bash", "cut", "dirname", "env", "grep", "ln", "mkdir", "readlink", "rm", "sed", "tail", "touch"):
         if not (folder / name).exists():
             (folder / name).symlink_to(next(Path(path) / name for path in os.defpath.split(":") if (Path(path) / name).exists()))
     release = 'ID={}\nVERSION_ID="{}"'.format(*system.split())
@@ -304,7 +304,9 @@ def test_an_unusable_python_is_named_with_what_to_do(tmp_path: Path, programs: d
 
 
 # A Python whose venv is this stand-in itself, and whose pip answers as told.
-FAKE_PYTHON = """
+FAKE_PYTHON = (
+    f'[ "$1" != -I ] || exec {sys.executable} "$@"'
+    + """
 case "$*" in
   *WHEEL_PKG_DIR*) ;;
   *ensurepip*) echo "$0";;
@@ -315,6 +317,7 @@ case "$*" in
   "-m pip install"*) [ -z "${PIP_SAYS:-}" ] || { echo "$PIP_SAYS"; exit 1; };;
 esac
 """
+)
 WORKING = EVERYTHING | {"python3": FAKE_PYTHON, "uv": 'echo "$@ $UV_DEFAULT_INDEX" >>"$HOME/uv"'}
 
 

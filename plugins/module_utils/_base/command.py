@@ -22,6 +22,7 @@ from typing import IO, Protocol
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing
 
 TAIL_LINES = 40
+_ADMIN_FOLDERS = ("/usr/sbin", "/sbin")
 _LOGIN = re.compile(r"(?<=://)[^/\s]*@")
 
 
@@ -35,9 +36,21 @@ class Completed:
     stderr: str = ""
 
 
+def search_path(given: str | None) -> str:
+    """Add the folders that the PATH of ordinary users, su and cron leaves out."""
+    folders = (given or os.defpath).split(os.pathsep)
+    if _ADMIN_FOLDERS[0] not in folders:
+        folders += _ADMIN_FOLDERS
+    return os.pathsep.join(folders)
+
+
+def which(program: str) -> str | None:
+    return shutil.which(program, path=search_path(os.environ.get("PATH")))
+
+
 def find(program: str, package: str) -> str:
     """Return the absolute path of a program. ``Missing`` names the Debian package that contains it."""
-    path = shutil.which(program)
+    path = which(program)
     if path is None:
         raise Missing(f"the program {program} is not installed; install it with: apt-get install {package}", program=program)
     return path
@@ -69,6 +82,8 @@ def run(
     errors: deque[str] = deque(maxlen=TAIL_LINES)
     output: list[str] = []
     variables = {**(os.environ if inherit else {}), **(env or {})}
+    if inherit:
+        variables["PATH"] = search_path(variables.get("PATH"))
     with log.open("a", encoding="utf-8", buffering=1) if log else nullcontext() as sink:
 
         def hear(line: str) -> None:

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import sys
 import tempfile
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -43,6 +44,15 @@ def _displaced(outer: Mapping[str, str], level: Mapping[str, str]) -> set[str]:
     if any(level.get(name) for name in _WEB_IDENTITY) and all({**outer, **level}.get(name) for name in _WEB_IDENTITY):
         return set(_IDENTITY) - set(_WEB_IDENTITY)  # a pipeline's token may serve for several roles
     return set(_IDENTITY) if any(level.get(name) for name in (*_PROFILE, *_CONTAINER)) else set()
+
+
+def avoid_system_proxies() -> None:
+    """Keep libraries from asking macOS for its proxies, which may crash a forked process (ansible/ansible#32554).
+
+    urllib asks only if no variable is about proxies. This value changes no connection.
+    """
+    if sys.platform == "darwin" and not any(os.environ.get(name) or os.environ.get(name.upper()) for name in _PROXIES):
+        os.environ["no_proxy"] = "proxy.invalid"
 
 
 @contextmanager

@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import shutil
+import tempfile
+from collections.abc import Mapping
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command
@@ -14,9 +17,10 @@ _DEADLINE = 60.0
 _SETTINGS = ("-c", "safe.directory=*", "-c", "core.fsmonitor=false", "-c", "core.quotepath=off")
 
 
-def run(folder: Path, *arguments: str) -> str:
-    argv = [command.find("git", "git"), *_SETTINGS, "-C", str(folder), *arguments]
-    return command.run(argv, deadline=_DEADLINE).stdout
+def run(folder: Path, *arguments: str, env: Mapping[str, str] | None = None) -> str:
+    """Leave the index as it is: after root's refresh, it would belong to root."""
+    argv = [command.find("git", "git"), "--no-optional-locks", *_SETTINGS, "-C", str(folder), *arguments]
+    return command.run(argv, deadline=_DEADLINE, env=env).stdout
 
 
 def answers(folder: Path, *arguments: str) -> bool:
@@ -29,6 +33,18 @@ def answers(folder: Path, *arguments: str) -> bool:
 
 def is_shallow(folder: Path) -> bool:
     return run(folder, "rev-parse", "--is-shallow-repository").strip() == "true"
+
+
+def changed_names(folder: Path, *arguments: str) -> list[str]:
+    """Return the paths that ``git diff`` lists. It gets a copy of the index, which it refreshes in any case."""
+    index = folder / run(folder, "rev-parse", "--git-path", "index").rstrip("\n")
+    with tempfile.TemporaryDirectory() as work:
+        copy = Path(work, "index")
+        if index.exists():
+            shutil.copy2(index, copy)  # with its time, by which git knows the entries that it can't trust
+        diff = ("-c", "core.splitIndex=false", "diff", "--name-only", "--no-renames", "-z")
+        listed = run(folder, *diff, *arguments, env={"GIT_INDEX_FILE": str(copy)})
+    return [name for name in listed.split("\0") if name]
 
 
 def names(folder: Path, *arguments: str) -> list[str]:

@@ -17,7 +17,6 @@ import hashlib
 import os
 import resource
 import shlex
-import shutil
 import tomllib
 from collections.abc import Mapping
 from contextlib import suppress
@@ -66,7 +65,7 @@ def detect(root: Path = Path("/")) -> Machine:
         nofile=_hard_limit(resource.RLIMIT_NOFILE),
         # podman first lowers its own limit to the largest process id.
         nproc=min(_hard_limit(resource.RLIMIT_NPROC), int((root / "proc/sys/kernel/pid_max").read_text())),
-        runtimes=tuple(name for name in ("crun", "runc") if shutil.which(name)),
+        runtimes=tuple(name for name in ("crun", "runc") if command.which(name)),
         netavark=bool(netavark(root)),
     )
 
@@ -132,7 +131,13 @@ def containers_conf(machine: Machine, data: Path) -> str:
 
 def storage_conf(data: Path) -> str:
     """Return the content of storage.conf with Slipway's own image and layer store."""
-    return f'[storage]\ndriver = "overlay"\ngraphroot = "{data}/storage"\nrunroot = "{run_dir(data)}/storage"\n'
+    places = {
+        "graphroot": data / "storage",
+        # Without root, buildah 1.28 ignores graphroot, and would work in the user's own storage.
+        "rootless_storage_path": data / "storage",
+        "runroot": run_dir(data) / "storage",
+    }
+    return '[storage]\ndriver = "overlay"\n' + "".join(f'{name} = "{path}"\n' for name, path in places.items())
 
 
 def registries_conf(env: Mapping[str, str] = os.environ) -> str:
@@ -218,7 +223,7 @@ def idle_rules(saved: str) -> list[list[str]]:
 
 def remove_idle_rules() -> None:
     """Remove netavark's common rules from the packet filter if there are no networks. Ignore rules that are already gone."""
-    if (save := shutil.which("iptables-save")) is None:
+    if (save := command.which("iptables-save")) is None:
         return
     for arguments in idle_rules(command.run([save], deadline=30).stdout):
         with suppress(CommandFailed):

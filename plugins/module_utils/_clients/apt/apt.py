@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command, files, lock
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, Missing, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import mirror
 
 ARCHIVES = "apt-archives"
@@ -145,6 +145,7 @@ def _configure(lists: Lists, sources: str, network: str) -> None:
     }
     # The last two are mmdebstrap's values. The index depends on them.
     alone = {"Dir": folder / "root", "Dir::State::status": "/dev/null", "APT::Architectures": architecture(), "pkgCacheGen::ForceEssential": ","}
+    alone["Debug::NoLocking"] = "true"  # apt would lock /dev, the folder of that status file
     settings, own = ("".join(f'{name} "{value}";\n' for name, value in values.items()) for values in (shared, alone))
     files.write(lists.sources, sources)
     # Images start with a merged /usr. The package that would convert it needs all of Perl.
@@ -159,9 +160,6 @@ def _fetch(lists: Lists, suite: str, log: Path) -> None:
         lists.apt("apt-cache", ["gencaches"], log)
     except CommandFailed as error:
         shutil.rmtree(lists.folder)
-        if os.geteuid() != 0:
-            advice = "this user is not root, but building images requires root: run it again as root (sudo -i)"
-            raise Denied(f"{advice}\n{error.message}", **error.facts) from None
         advice = (
             f"check the suite's name, the network and apt's proxy; if a key is missing, update debian-archive-keyring; to use another mirror, "
             f"set the environment variables {mirror.SETTING} and {mirror.SECURITY_SETTING}"

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Any, TypeVar
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import fence
+from ansible_collections.slipway.platform.plugins.module_utils._base import fence, variables
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing, NotFound, SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import errors
@@ -178,6 +178,7 @@ class Aws:
                 boto3 = importlib.import_module("boto3")
             except ImportError:
                 raise Missing("AWS needs the Python package boto3 on the controller: pip install boto3") from None
+            variables.avoid_system_proxies()
             inner = importlib.import_module("botocore.session").Session()
             inner.lazy_register_component("data_loader", lambda: _models(inner.get_config_variable("data_path")))
             try:

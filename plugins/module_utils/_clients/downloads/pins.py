@@ -13,8 +13,13 @@ DEBIAN_SUITE = "trixie"
 
 # Kubernetes 1.36 is released with Go 1.26 and compiles its own copy of golang.org/x. It is not tested with later minor versions of Go.
 GO_VERSION = "go1.26.8"
-GO_SUMS = {"amd64": "h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM=", "arm64": "h1:sYL/O6MqS68ML0kjsQ36WoYIpJqkw60TxizWUYUKQMc="}
-"""Hashes of the module golang.org/toolchain, as ``go mod download -json golang.org/toolchain@v0.0.1-<version>.linux-<architecture>`` prints them."""
+GO_SUMS = {
+    "darwin-amd64": "h1:7/9KPPN8PckcA9s91hm2jmQMhzW4KyTJXHIs45L0C9M=",
+    "darwin-arm64": "h1:dFjGhY6f8DTsY8/rLchUTDRRfjJP4pCrGCwxvHFT2Fg=",
+    "linux-amd64": "h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM=",
+    "linux-arm64": "h1:sYL/O6MqS68ML0kjsQ36WoYIpJqkw60TxizWUYUKQMc=",
+}
+"""Hashes of the module golang.org/toolchain, as ``go mod download -json golang.org/toolchain@v0.0.1-<version>.<platform>`` prints them."""
 
 
 @dataclass(frozen=True)

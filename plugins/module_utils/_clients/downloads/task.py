@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.download
 
 @dataclass(frozen=True)
 class Result:
-    """``path`` is empty if this architecture has no package. ``version`` is empty unless the program comes from the package."""
+    """``path`` is empty if this machine has no package. ``version`` is empty unless the program comes from the package."""
 
     changed: bool
     path: str

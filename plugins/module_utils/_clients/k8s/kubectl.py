@@ -127,12 +127,10 @@ def failure(stderr: bytes) -> CommandFailed:
 
 
 def _pinned(progress: Progress) -> Path:
-    import platform
-
     from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
     from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
     from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 
-    if platform.system() != "Linux" or not fetch.available("kubernetes-client"):
+    if not fetch.available("kubernetes-client"):
         raise Missing("kubectl is missing; install it: https://kubernetes.io/docs/tasks/tools/", program="kubectl")
     return fetch.ensure("kubernetes-client", build_cache.cache_dir(), Ticker(progress)).path / "kubectl"

@@ -11,6 +11,8 @@ from datetime import datetime
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed
+from ansible_collections.slipway.platform.plugins.module_utils._clients import git
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops.arrange import ADMIN
 
 _COMMIT = re.compile("[0-9a-f]{40,64}")
@@ -68,7 +70,10 @@ class Clone:
         return Commit(author, datetime.fromisoformat(time), commit, "This reverts commit " in message)
 
     def _differing(self, *commits: str) -> set[str]:
-        return _parts(self._git("diff", "--name-only", "--no-renames", "--relative", "-z", *commits, "--", "."))
+        try:
+            return _parts("\0".join(git.changed_names(self.folder, "--relative", *commits, "--", ".")))
+        except CommandFailed:  # such as a branch without an upstream
+            return set()
 
     def _git(self, *arguments: str) -> str | None:
         # With sudo, the clone may belong to another user. Do not start a file system monitor that its configuration names.

@@ -16,7 +16,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.builder i
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.inventory_cache import files_below
 
 _COMMENT = re.compile(r"(?m)(?:^|\s)#.*")
-_DIFF = ("diff", "--name-only", "-z", "--no-renames", "--ignore-submodules=dirty")
 _WORD = re.compile(r"[\w.@+/-]+")
 
 
@@ -79,7 +78,7 @@ def _differing_in(top: Path, commit: str, paths: Collection[Path]) -> Iterator[P
     read = [folder for folder in submodules if any(_overlap(path, folder) for path in inside)]
     own = [path for path in inside if not any(map(path.is_relative_to, submodules))]
     wanted = ["--", *(f":(literal){path.relative_to(top)}" for path in (*own, *read))]
-    changed = git.names(top, *_DIFF, commit, *wanted)
+    changed = git.changed_names(top, "--ignore-submodules=dirty", commit, *wanted)
     untracked = git.names(top, "ls-files", "-z", "--others", "--exclude-standard", *wanted)
     yield from (top / name for name in (*changed, *untracked, *_overlooked(top, commit, wanted)))
     for folder in (folder for folder in read if (folder / ".git").exists()):

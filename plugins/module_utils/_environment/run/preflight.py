@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import command
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
@@ -24,7 +25,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.mode
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import kernel
 
 GIB = 1024**3
-_SBIN = "/usr/sbin"
 _TAGS_OF_ANSIBLE = ("all", "tagged", "untagged", "always", "never")
 _NOT_ROOT = (
     "this user is not root, so the check looks neither at containers, nor at the firewall, nor at root's caches and "
@@ -86,7 +86,7 @@ class Result:
 def this_machine() -> Machine:
     meminfo = Path("/proc/meminfo")  # only Linux has it, and only the embedded cluster asks for memory
     memory = _available_memory(meminfo) if meminfo.exists() else 0
-    facts = (os.geteuid(), shutil.which, listener_of, _free_disk, memory, unreadable, _without_debian)
+    facts = (os.geteuid(), command.which, listener_of, _free_disk, memory, unreadable, _without_debian)
     return Machine(*facts, kernel.of_this_machine)
 
 
@@ -125,12 +125,11 @@ def check(request: Request, machine: Machine) -> Result:
 
 def _for_an_ordinary_user(request: Request, machine: Machine) -> Request:
     """A check builds and starts nothing, so it only warns of what root's run would lack."""
-    not_in_sbin = {name: package for name, package in request.programs.items() if not machine.which(f"{_SBIN}/{name}")}
     unseen = [f"{port} ({setting})" for port, setting in sorted(request.ports.items()) if _is_unseen(port, machine)]
     warnings = [
         *request.warnings,
         _NOT_ROOT,
-        *_programs(not_in_sbin, machine),
+        *_programs(request.programs, machine),
         *_ports(request, machine),
         *([f"only root can tell whether this environment is what listens on {', '.join(unseen)}"] if unseen else ()),
         *_memory(request.memory, machine),
@@ -192,9 +191,6 @@ def _user(request: Request, machine: Machine) -> Iterable[str]:
 
 def _programs(programs: Mapping[str, str], machine: Machine) -> Iterable[str]:
     missing = {program: package for program, package in programs.items() if machine.which(program) is None}
-    if hidden := [program for program in missing if machine.which(f"{_SBIN}/{program}")]:
-        yield f"PATH lacks {_SBIN}, which has {', '.join(hidden)}: add it, or become root with sudo -i"
-    missing = {program: package for program, package in missing.items() if program not in hidden}
     if missing:
         # Without --no-remove, apt resolves a conflict by removing packages, such as Docker's.
         install = "install with: apt-get install --no-remove" if machine.which("apt-get") else "their packages in Debian are:"

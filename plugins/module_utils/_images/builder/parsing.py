@@ -9,12 +9,12 @@ Source: https://docs.docker.com/reference/dockerfile/ ("Format", "Environment re
 
 from __future__ import annotations
 
-import platform
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 
@@ -29,7 +29,7 @@ _INSTRUCTION = re.compile(r"\s*([A-Za-z]+)\s+(.*)", re.DOTALL)
 _WORD = re.compile(r"""(?:"(?:[^"\\]|\\.)*+"|'[^']*+'|\\.|\S)++""")
 _FLAGS = re.compile(rf"(?:--{_WORD.pattern}\s*)*")
 _VARIABLE = re.compile(r"\$(\w+)|\$\{(\w+)(?::([-+])([^${}]*))?\}")
-_ARCHITECTURE = {"x86_64": "amd64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
+_ARCHITECTURE = platforms.architecture()
 PLATFORM = {
     f"{side}{name}": value
     for side in ("BUILD", "TARGET")

@@ -7,14 +7,13 @@ from __future__ import annotations
 import base64
 import hashlib
 import os
-import platform
 import re
 import shutil
 import zipfile
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, Missing, NotFound, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import download, pins
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http import urls
@@ -22,7 +21,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http imp
 # Go's own default for GOPROXY. It is written in the toolchain, which is not here yet.
 _DEFAULT_PROXY = "https://proxy.golang.org"
 _MODULE = "golang.org/toolchain"
-_ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 _ADVICE = f"set GOPROXY to a Go module proxy that has {_MODULE}, or put {pins.GO_VERSION} on PATH"
 
 ENVIRONMENT = {"GOTOOLCHAIN": "local", "GOROOT": ""}
@@ -34,13 +32,13 @@ def locate(cache: Path) -> str:
     for entry in re.split("[,|]", os.environ.get("GOPROXY", "")):
         if "@" in entry and "://" in entry:  # Go would quote a malformed password
             download.base_url(entry.strip(), "GOPROXY")
-    architecture = machine()
-    inputs = {"go": pins.GO_VERSION, "sum": pins.GO_SUMS.get(architecture, "")}
+    host = f"{platforms.system()}-{platforms.architecture()}"
+    inputs = {"go": pins.GO_VERSION, "sum": pins.GO_SUMS.get(host, "")}
     if not build_cache.place(cache / "go", "toolchain", inputs).is_dir() and (installed := _on_path()):
         return installed
-    if architecture not in pins.GO_SUMS:
-        raise Missing(f"no Go is pinned for the architecture {architecture}; put {pins.GO_VERSION} on PATH", program="go")
-    return str(build_cache.ensure(cache / "go", "toolchain", inputs, lambda folder, _log: _install(architecture, folder)).path / "bin" / "go")
+    if host not in pins.GO_SUMS:
+        raise Missing(f"no Go is pinned for {platforms.of_this_machine()}; put {pins.GO_VERSION} on PATH", program="go")
+    return str(build_cache.ensure(cache / "go", "toolchain", inputs, lambda folder, _log: _install(host, folder)).path / "bin" / "go")
 
 
 def proxies(environ: Mapping[str, str]) -> list[str]:
@@ -72,13 +70,13 @@ def _written_proxy(environ: Mapping[str, str]) -> str:
     return written[-1] if written else ""
 
 
-def _install(architecture: str, folder: Path) -> None:
-    version, target = f"v0.0.1-{pins.GO_VERSION}.linux-{architecture}", folder / "module.zip"
+def _install(host: str, folder: Path) -> None:
+    version, target = f"v0.0.1-{pins.GO_VERSION}.{host}", folder / "module.zip"
     with download.advised(pins.GO_VERSION, _ADVICE):
         url = _download(version, target)
         try:
             with zipfile.ZipFile(target) as archive:
-                download.check(url, module_sum(archive), pins.GO_SUMS[architecture])
+                download.check(url, module_sum(archive), pins.GO_SUMS[host])
                 _unpack(archive, f"{_MODULE}@{version}", folder)
         except zipfile.BadZipFile as error:
             raise Unreachable(f"{urls.shown(url)} is not a module: {error}") from error
@@ -110,8 +108,3 @@ def _unpack(archive: zipfile.ZipFile, root: str, folder: Path) -> None:
         path.write_bytes(archive.read(name))
         if inside.is_relative_to("bin") or inside.is_relative_to("pkg/tool"):
             path.chmod(0o755)
-
-
-def machine() -> str:
-    """Return Go's name for the architecture of this machine. Images and Kubernetes use the same names."""
-    return _ARCHITECTURES.get(platform.machine(), platform.machine())

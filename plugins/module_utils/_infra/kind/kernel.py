@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import gzip
 import os
-import shutil
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -54,7 +53,7 @@ def of_this_machine() -> list[Finding]:
 
 
 def _ask(argv: Sequence[str]) -> str:
-    program = shutil.which(argv[0]) or shutil.which(argv[0], path="/usr/sbin:/sbin")
+    program = command.which(argv[0])
     try:
         return command.run([program, *argv[1:]], deadline=3).stdout if program else ""
     except (CommandFailed, OSError):

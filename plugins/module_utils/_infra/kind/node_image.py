@@ -7,7 +7,6 @@ Also provide what a running cluster needs and its image lacks: newer agents, a n
 
 from __future__ import annotations
 
-import platform
 import shutil
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -16,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import command, lock
+from ansible_collections.slipway.platform.plugins.module_utils._base import command, lock, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._base.ticker import Ticker
@@ -215,7 +214,7 @@ class _Planner:
 
 def _no_packages() -> str:
     if not all(map(fetch.available, node_parts.PACKAGED)):
-        return f"conda-forge has no Kubernetes for {platform.machine()}"
+        return f"no packages of Kubernetes are pinned for {platforms.of_this_machine()}"
     return "" if fetch.answers("kubernetes-server") else "conda-forge does not answer"
 
 

@@ -8,10 +8,10 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base import platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
-from ansible_collections.slipway.platform.plugins.module_utils._images.go import toolchain
 from ansible_collections.slipway.platform.plugins.module_utils._operations.observability import (
     boards,
     cloudwatch,
@@ -132,7 +132,7 @@ def _client(params: dict[str, Any]) -> Client | None:
 def observability_cluster_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> placement.Placement:
     client = _client(params)
     given = {name: params[name] for name in ("namespace", "stores", "storage_class", "own_class", "grows", "owner", "node_selector", "tolerations")}
-    wanted = placement.PlacementSpec(architecture=toolchain.machine(), **given)
+    wanted = placement.PlacementSpec(architecture=platforms.architecture(), **given)
     return placement.place(wanted, placement.read(client, wanted) if client else None)
 
 

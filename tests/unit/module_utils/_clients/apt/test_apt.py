@@ -17,7 +17,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Denied, InvalidInput, Missing, Unreachable
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, Missing, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt, mirror
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import dpkg
 from cryptography.hazmat.primitives import hashes
@@ -209,15 +209,12 @@ def test_lists_with_another_signature_are_refused_and_not_kept(archive, tmp_path
 
 
 @pytest.mark.slow
-def test_a_user_without_root_is_told_so_instead_of_blaming_the_network(archive, tmp_path, monkeypatch):
-    def refuse(*_):
-        (tmp_path / "log").touch()
-        raise CommandFailed("E: Could not open lock file")
-
-    monkeypatch.setattr(apt.Lists, "apt", refuse)
-    monkeypatch.setattr(os, "geteuid", lambda: 1000)
-    with pytest.raises(Denied, match=r"^this user is not root.*\nE: Could not open lock file$"):
-        download(tmp_path)
+def test_a_download_needs_no_lock_of_the_machine(archive, tmp_path):
+    archive.publish("1")
+    download(tmp_path)
+    [settings] = tmp_path.rglob("[0-9]*/apt.conf")
+    asked = ["apt-config", "shell", "UNLOCKED", "Debug::NoLocking/b"]
+    assert subprocess.check_output(asked, env=os.environ | {"APT_CONFIG": str(settings)}) == b"UNLOCKED='true'\n"
 
 
 @pytest.mark.slow

@@ -88,7 +88,7 @@ def test_another_architecture_takes_the_wheel(mirror, monkeypatch, tmp_path):
     monkeypatch.setattr(platform, "machine", lambda: "aarch64")
     monkeypatch.setattr(sys, "executable", str(tmp_path / "python"))
     assert task.pinned_program({"name": "tool"}, False, print).path == ""
-    with pytest.raises(Missing, match=r"aarch64.*pip install tool-bin"):
+    with pytest.raises(Missing, match=r"linux/arm64.*pip install tool-bin"):
         fetch.program("tool", tmp_path, TICKER)
     (tmp_path / "tool").touch(mode=0o755)
     assert fetch.program("tool", tmp_path, TICKER) == tmp_path / "tool"

@@ -15,7 +15,7 @@ from support.tree import CHECKOUT
 
 
 def _is_absent(program, facts):
-    return Path(program).name in facts.get("missing", ()) or program in facts.get("in_sbin", ())
+    return program in facts.get("missing", ())
 
 
 def machine(**facts: Any) -> Machine:
@@ -56,7 +56,6 @@ OWN = Listener(43, "conmon", "/usr/bin/conmon -n slipway-local-registry --exit-d
         (Request("local", started("local"), root=True), {"uid": 1000}, "run it again as root"),
         (Request("local", started("local"), programs={"podman": "podman", "runc": "runc"}), {"missing": {"runc"}}, "apt-get install --no-remove runc"),
         (Request("local", started("local"), programs={"runc": "runc"}), {"missing": {"runc", "apt-get"}}, "their packages in Debian are: runc"),
-        (Request("local", started("local"), programs={"runc": "runc"}), {"in_sbin": {"runc"}}, "PATH lacks /usr/sbin"),
         (Request("local", started("local"), packages={"no_such": "no-such"}), {}, "packages are missing: no-such"),
         (Request("local", started("local"), programs={"mmdebstrap": "mmdebstrap"}), {"without_debian": "this system has no apt"}, "has no apt"),
         (

@@ -36,7 +36,7 @@ def served(monkeypatch, tmp_path):
         def do_GET(self):  # noqa: N802
             super().do_GET() if self.path == f"/second/{ROOT.replace('@', '/@v/')}.zip" else self.send_error(404)
 
-    monkeypatch.setitem(pins.GO_SUMS, "amd64", toolchain.module_sum(zipfile.ZipFile(module(FILES))))
+    monkeypatch.setitem(pins.GO_SUMS, "linux-amd64", toolchain.module_sum(zipfile.ZipFile(module(FILES))))
     monkeypatch.setattr(platform, "machine", lambda: "x86_64")
     monkeypatch.setenv("PATH", str(tmp_path))
     with serving(Proxy) as url:

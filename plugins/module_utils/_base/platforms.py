@@ -1,0 +1,29 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Name systems and architectures as Go, images and Kubernetes do: linux/amd64, darwin/arm64."""
+
+from __future__ import annotations
+
+import platform
+
+LINUX, AMD64, ARM64 = "linux", "amd64", "arm64"
+_KERNEL_NAMES = {AMD64: "x86_64", ARM64: "aarch64"}
+
+
+def system() -> str:
+    return platform.system().lower()
+
+
+def architecture() -> str:
+    """Return this machine's architecture. Linux and macOS have different names for arm64."""
+    reported = platform.machine()
+    return next((name for name, of_kernel in _KERNEL_NAMES.items() if reported == of_kernel), reported)
+
+
+def kernel_name(architecture: str) -> str:
+    """Return Linux's name for an architecture, as ``uname -m`` prints it."""
+    return _KERNEL_NAMES.get(architecture, architecture)
+
+
+def of_this_machine() -> str:
+    return f"{system()}/{architecture()}"
