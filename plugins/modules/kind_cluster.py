@@ -181,6 +181,13 @@ options:
     description: RV(slipway.platform.kind_node_image#module:snapshots), the controllers that take snapshots of volumes.
     type: dict
     suboptions: *program
+  has_fallback:
+    description:
+      - Whether another image can follow, as RV(slipway.platform.kind_node_image#module:has_fallback) tells.
+      - If a new cluster without volumes does not come up, its nodes are then removed, and the task does not fail.
+    type: bool
+    default: false
+    version_added: 0.1.0
   timeout:
     description: Time limit for the cluster to become ready, in seconds.
     type: int
@@ -299,6 +306,10 @@ network_policy:
     - Whether the cluster enforces network policies, C(enforced) or C(not enforced); C(unknown) in check mode.
     - Two pods try a policy; with a pulled image, that needs O(volumes). Without a verdict, the value is C(unknown).
   type: str
+  returned: success
+image_failed:
+  description: Whether there is no cluster, because of O(has_fallback). Repeat the task with the next image.
+  type: bool
   returned: success
 refused:
   description: Connections of the last day that network policies would have refused, if the cluster only observes them.

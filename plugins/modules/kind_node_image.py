@@ -41,6 +41,7 @@ options:
     description:
       - Image to pull instead of building one, with tag and digest, if its registry answers within 5 seconds.
       - It must have the minor version of O(kubernetes_version). A machine that does not let containers raise their limits can't run it.
+      - It is passed over if the cluster in O(directory) did not come up with it.
     type: str
     default: ""
   directory:
@@ -94,6 +95,10 @@ kubernetes_version:
 note:
   description: A sentence about the limits of this image, or empty.
   type: str
+  returned: success
+has_fallback:
+  description: Whether the image is pulled although O(image) does not name it, so that another can replace it.
+  type: bool
   returned: success
 kind:
   description: Path of the program kind.

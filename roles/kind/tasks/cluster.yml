@@ -23,6 +23,7 @@
     upgrade: "{{ __kind_node_image.upgrade | default(omit, true) }}"
     volumes: "{{ __kind_node_image.volumes | default(omit, true) }}"
     snapshots: "{{ __kind_node_image.snapshots | default(omit, true) }}"
+    has_fallback: "{{ __kind_node_image.has_fallback | default(false) }}"
     timeout: "{{ kind_timeout }}"
   async: "{{ __kind_async }}"
   poll: 0

@@ -5,12 +5,13 @@
 - name: Ensure the cluster
   ansible.builtin.import_tasks: cluster.yml
 
-- name: Show refused connections, and ensure the access for people
+- name: Replace a node image that failed, show refused connections, and ensure the access for people
   ansible.builtin.include_tasks: "{{ __kind_step }}"
   loop: "{{ __kind_steps | slipway.platform.steps }}"
   loop_control: {loop_var: __kind_step}
   vars:
     __kind_steps:
+      - fallback.yml: "{{ __kind_cluster.image_failed }}"
       - refused.yml: "{{ __kind_cluster.refused | length > 0 }}"
       # Without a login, there is only something to do if an earlier run had one: it wrote the kubeconfig for people.
       - access.yml: "{{ kind_state == 'present' and (kind_oidc | length > 0 or (kind_kubeconfig ~ '.login') is exists) }}"

@@ -10,14 +10,14 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command
-from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, InvalidInput, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import flaws, login, pod_network, readiness, upgrade, volumes
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import flaws, login, pod_network, readiness, trial, upgrade, volumes
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.engine import Engine
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Observed, Plan, Request, Result, digest
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.plan import missing, mounted_files, plan, validate
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.work import Policies, Work, observe
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.work import Work, observe
 
 
 def converge(
@@ -39,25 +39,55 @@ def converge(
         engine = Engine(command.find("podman", "podman"), podman.environment(request.cache))
     seen = observe(request, engine)
     decided = plan(request, seen)
-    items: list[dict[str, Any]] = []
-    kept_network = False
-    wrong: tuple[str, ...] = ()
-    policies = Policies("unknown")
     if not check_mode and engine is not None:
         work = Work(request, engine, progress, clock, sleep)
-        kept_network = work.apply(decided)
-        if request.state == "present":
-            wrong = work.mend(new=decided.create)
-            if decided.upgrade:
-                work.upgrade()
-            wrong += (*work.accept_logins(), *work.update_pod_network(), *work.update_volumes())
-            items = work.wait()
-            policies = work.policies(started=decided.create or bool(decided.start))
-            work.finish()
-    elif engine is not None and request.state == "present" and not decided.create:
-        wrong = _foreseen(request, engine)
-    result = _result(request, seen, decided, () if decided.create else wrong, items, clock() - started, kept_network)
+        carry_out = _try_image if request.has_fallback else _apply
+        result = carry_out(request, seen, decided, work)
+        return replace(result, seconds=round(clock() - started, 1))
+    stands = request.state == "present" and not decided.create
+    wrong = _foreseen(request, engine) if engine is not None and stands else ()
+    return _result(request, seen, decided, wrong, [], clock() - started, kept_network=False)
+
+
+def _apply(request: Request, seen: Observed, decided: Plan, work: Work) -> Result:
+    kept_network = work.apply(decided)
+    if request.state != "present":
+        return _result(request, seen, decided, (), [], 0.0, kept_network)
+    wrong = work.mend(new=decided.create)
+    if decided.upgrade:
+        work.upgrade()
+    wrong += (*work.accept_logins(), *work.update_pod_network(), *work.update_volumes())
+    items = work.wait()
+    policies = work.policies(started=decided.create or bool(decided.start))
+    work.finish()
+    result = _result(request, seen, decided, () if decided.create else wrong, items, 0.0, kept_network)
     return replace(result, network_policy=policies.state, refused=list(policies.refused))
+
+
+def _try_image(request: Request, seen: Observed, decided: Plan, work: Work) -> Result:
+    """Apply the plan. Give up the nodes if they do not come up, but only while the cluster is new and empty."""
+    cluster = request.cluster
+    is_new = decided.create and seen.record is None
+    if is_new and trial.has_failed(cluster.state, cluster.image):  # in the background, or in an earlier run
+        return _given_up(request, seen, f"see {cluster.state / 'create.log'}")
+    if is_new:
+        trial.begin(cluster.state, cluster.image)
+    try:
+        return _apply(request, seen, decided, work)
+    except (CommandFailed, NotReady) as error:
+        if not trial.is_open(cluster.state, cluster.image) or any(cluster.volumes.glob("*")):
+            raise
+        work.give_up()
+        with (cluster.state / "create.log").open("a") as log:
+            log.write(f"{error.message}\n")
+        return _given_up(request, seen, error.message)
+
+
+def _given_up(request: Request, seen: Observed, cause: str) -> Result:
+    cluster = request.cluster
+    said = f"the new cluster {cluster.name} did not come up with {cluster.image}, so it gets another image: {cause}"
+    unchanged = _result(request, seen, Plan(), (), [], 0.0, kept_network=False)
+    return replace(unchanged, after=unchanged.before, image_failed=True, warnings=[said])
 
 
 def _by_the_record(request: Request) -> Result:

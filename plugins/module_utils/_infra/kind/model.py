@@ -32,6 +32,7 @@ class Request:
     ``network_policy``: enforced or observed; without a decision "". ``pod_network``: the agent for clusters with our node image, or None.
     ``provider``: the company's login, or None. ``upgrade``: a newer Kubernetes for a cluster with our node image, or None. ``volumes``: the volume
     provisioner for a cluster with another one, or None. ``snapshots``: their controllers, or None.
+    ``has_fallback``: the caller has another image if a new cluster does not come up with this one.
     """
 
     state: str
@@ -51,6 +52,7 @@ class Request:
     upgrade: upgrade.Release | None = None
     volumes: VolumesRelease | None = None
     snapshots: VolumesRelease | None = None
+    has_fallback: bool = False
 
     @property
     def storage(self) -> dict[str, VolumesRelease]:
@@ -108,6 +110,7 @@ class Result:
     network_policy: str = "unknown"
     refused: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
+    image_failed: bool = False
 
     @property
     def changed(self) -> bool:

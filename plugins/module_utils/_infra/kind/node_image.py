@@ -22,9 +22,11 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ticker impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import choice, image_name, node_parts, node_root, pod_network, record, upgrade
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import choice, image_name, node_parts, node_root, pod_network, record, trial, upgrade
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.image_name import BUILD, PACKAGES, PULLED
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.node_parts import ARCHIVE, MANIFEST, Addon, Kubernetes, Part
+
+_DID_NOT_COME_UP = "this cluster did not come up with upstream's node image"
 
 
 @dataclass(frozen=True)
@@ -73,6 +75,7 @@ class Result:
     upgrade: dict[str, Any] | None = None
     volumes: dict[str, str] | None = None
     snapshots: dict[str, str] | None = None
+    has_fallback: bool = False
 
     @property
     def changed(self) -> bool:
@@ -146,6 +149,8 @@ class _Planner:
 
     def choose(self, pull_failed: bool = False) -> choice.Choice:
         def no_pull(image: Reference) -> str:
+            if self._upstream_has_failed():
+                return _DID_NOT_COME_UP
             if not podman.detect().raise_limits:
                 return "upstream's node image can't start here: this machine does not let containers raise limits"
             if pull_failed:
@@ -155,6 +160,14 @@ class _Planner:
         request = self._request
         offer = choice.Offer(lambda: all(part.path.is_dir() for part in self._shop.compiled.parts), no_pull, _no_packages)
         return choice.choose(request.image, request.upstream, request.kubernetes_version, self.present, offer)
+
+    def _upstream_has_failed(self) -> bool:
+        request = self._request
+        if not (request.cluster and request.upstream):
+            return False
+        upstream = Reference.parse(request.upstream)
+        by_digest = upstream.with_digest(upstream.digest) if upstream.digest else upstream
+        return trial.has_failed(request.cluster, str(by_digest))
 
     def plan(self, chosen: choice.Choice) -> _Plan:
         shop = self._shop
@@ -167,6 +180,7 @@ class _Planner:
         shop = self._shop
         kubectl = shop.part("kubectl", "kubectl", {"image": image}, "extracting kubectl", lambda folder, log: self.images.kubectl(image, folder, log))
         result = Result(image, PULLED, str(shop.kind.path / "kind"), str(kubectl.path / "kubectl"), volumes=_option(shop.provisioner))
+        result = replace(result, has_fallback=self._request.image in ("", choice.QUICKEST))
         return _Plan(result, [shop.kind, kubectl, shop.agents], [shop.provisioner.part])
 
     def _built(self, kubernetes: Kubernetes) -> _Plan:
@@ -182,7 +196,7 @@ class _Planner:
             str(shop.kind.path / "kind"),
             str(kubernetes.programs["kubectl"].with_name("kubectl")),
             kubernetes.version,
-            self._note(kubernetes),
+            "; ".join(filter(None, (self._fallback_note(), self._note(kubernetes)))),
             pod_network={"image": shop.pod_network.image, "archive": archive, "manifest": str(self._request.files / "node/manifests/default-cni.yaml")},
             upgrade=newer,
             volumes=_option(shop.provisioner) if older else None,
@@ -191,6 +205,9 @@ class _Planner:
         if not self._check_mode and self.images.exists(image):
             return _Plan(result, [shop.kind, *kubernetes.parts], later)
         return _Plan(result, [shop.kind, shop.debian, *kubernetes.parts, shop.agents], [node, *later], node)
+
+    def _fallback_note(self) -> str:
+        return f"{_DID_NOT_COME_UP}, so it has one from this machine" if self._upstream_has_failed() else ""
 
     def _note(self, kubernetes: Kubernetes) -> str:
         if kubernetes.origin != PACKAGES:

@@ -61,6 +61,7 @@ def cluster_request(params: Mapping[str, Any]) -> Request:
         upgrade=_upgrade(params["upgrade"]),
         volumes=_volumes(params["volumes"]),
         snapshots=_volumes(params["snapshots"]),
+        has_fallback=params["has_fallback"],
         cache=build_cache.cache_dir(),
         timeout=float(params["timeout"]),
     )

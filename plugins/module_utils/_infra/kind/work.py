@@ -34,6 +34,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.kind impor
     readiness,
     record,
     static_pods,
+    trial,
     upgrade,
     volumes,
 )
@@ -127,6 +128,7 @@ class Work:
             shutil.rmtree(folder, ignore_errors=True)
         for name in ("record.json", "cluster.yaml", "create.log"):
             (cluster.state / name).unlink(missing_ok=True)
+        trial.forget(cluster.state)
         _remove_if_empty(cluster.state)
         self._request.kubeconfig.unlink(missing_ok=True)
         if self._request.link:
@@ -136,6 +138,15 @@ class Work:
             command.run(["umount", point], deadline=30)
         podman.remove_idle_rules()
         return kept
+
+    def give_up(self) -> None:
+        """Remove the nodes of a cluster that has never been ready. Its network stays, since the registry is in it."""
+        cluster = self._request.cluster
+        (cluster.state / "record.json").unlink(missing_ok=True)
+        self._stop_orphans()
+        self._engine.remove(cluster.node_names)
+        self._request.kubeconfig.unlink(missing_ok=True)
+        trial.fail(cluster.state)
 
     def _stop_orphans(self) -> None:
         """Kill a kind process of an interrupted run, which would continue in the new containers, because they have the same names."""
@@ -338,6 +349,7 @@ class Work:
         made = record.read(self._request)
         assert made is not None
         record.write(self._request.cluster.state, made, self._request.kubeconfig)
+        trial.succeed(self._request.cluster.state)
 
 
 def _silent(error: CommandFailed) -> str:
