@@ -97,3 +97,10 @@ action_groups:
     - promotion_statement
     - promotion_verdict
     - promotion_verify
+  # The nodes' architecture can be given once, for group/slipway.platform.target in module_defaults.
+  target:
+    - debian_image
+    - go_program
+    - image_build
+    - observability_cluster_info
+    - pinned_program

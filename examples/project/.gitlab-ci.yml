@@ -15,7 +15,7 @@ variables:
 
 .runner:
   stage: deliver
-  image: debian:12 # in a privileged container, since jobs build images
+  image: debian:12
   timeout: 3h # the token lasts as long; without a timeout, it lasts five minutes
   variables:
     GIT_DEPTH: 0 # the whole history: an image is named after the last commit that changed its service
@@ -49,7 +49,7 @@ order:
   script: scripts/deliver dev order
   artifacts: {paths: [slipway-images/order], expire_in: 1 day}
 
-# Build steps and tests run here, so this job must get no token.
+# Build steps and tests run here, so this job must get no token. It alone needs a privileged container.
 build:
   extends: [.runner, .merge]
   stage: build

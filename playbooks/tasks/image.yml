@@ -5,6 +5,8 @@
     tasks_from: "{{ __slipway_part | default('main') }}"
     public: false
     rolespec_validate: false
+  module_defaults:
+    group/slipway.platform.target: "{{ slipway.target }}"
   vars:
     image_registry: "{{ slipway.registry_access }}"
     image_services: "{{ slipway.builds }}"

@@ -9,6 +9,7 @@
     rolespec_validate: false
   module_defaults:
     slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.target: "{{ slipway.target }}"
     group/slipway.platform.patched: "{{ slipway.patches.roles }}"
     slipway.platform.iam_role: "{{ slipway.iam }}"
   vars:

@@ -8,7 +8,10 @@
   ansible.builtin.include_role:
     name: slipway.platform.observability
     tasks_from: cluster.yml
-    apply: {tags: [ingress, observability]}
+    apply:
+      tags: [ingress, observability]
+      module_defaults:
+        group/slipway.platform.target: "{{ slipway.target }}"
   vars:
     observability_provider: "{{ __slipway_observability_provider }}"
     observability_profile: "{{ __slipway_observability_profile }}"

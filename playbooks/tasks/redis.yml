@@ -6,6 +6,7 @@
     public: false
   module_defaults:
     slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.target: "{{ slipway.target }}"
     group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     redis_kubeconfig: "{{ slipway.kubeconfig }}"

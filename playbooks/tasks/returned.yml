@@ -8,6 +8,7 @@
     wake: "{{ slipway.opening.wake | default('') }}"
     admin_only: "{{ slipway.opening.admin_only | default(omit) }}"
     required: "{{ slipway.opening.required | default(omit) }}"
+    nodes: "{{ slipway.opening.nodes | default(false) }}"
   register: __slipway_returned
 
 - name: Set the results as facts

@@ -5,6 +5,7 @@
     public: false
   module_defaults:
     slipway.platform.debian_image: "{{ slipway.pinned_images }}"
+    group/slipway.platform.target: "{{ slipway.target }}"
     group/slipway.platform.patched: "{{ slipway.patches.roles }}"
   vars:
     s3_kubeconfig: "{{ slipway.kubeconfig }}"

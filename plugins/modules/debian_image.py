@@ -20,7 +20,7 @@ description:
   - Each image is built only once. To include newer packages, raise O(generation); the diff of the image's record then shows the new versions.
   - With C(async) and C(poll=0), it builds in the background. A later task with the same images waits for that build, or repeats it if it failed.
 requirements:
-  - Root, and mmdebstrap.
+  - mmdebstrap. Without root, also buildah, newuidmap and subordinate IDs.
 extends_documentation_fragment: [slipway.platform.controller]
 attributes:
   async:
@@ -33,6 +33,14 @@ attributes:
     support: full
     description: Shows changes to the records, including every package version, if O(record_dir) is given.
 options:
+  architecture:
+    description:
+      - Architecture of the nodes that will run the images. If empty, it is that of this machine.
+      - Set it once for all roles, with C(group/slipway.platform.target) in C(module_defaults).
+    type: str
+    choices: ["", amd64, arm64]
+    default: ""
+    version_added: 0.1.0
   images:
     description: Images to build.
     type: list

@@ -29,6 +29,14 @@ attributes:
     support: none
     description: There is nothing to compare.
 options:
+  architecture:
+    description:
+      - Architecture of the nodes that will run the images. If empty, it is that of this machine.
+      - Set it once for all roles, with C(group/slipway.platform.target) in C(module_defaults).
+    type: str
+    choices: ["", amd64, arm64]
+    default: ""
+    version_added: 0.1.0
   source:
     description: Folder with C(go.mod) and C(go.sum).
     type: path
@@ -53,6 +61,11 @@ options:
           Import path of another module's main package. Its files are compiled with those of the folder O(programs[].package), which replace files of the same
           name. The build tag C(extension) is set.
         type: str
+        version_added: 0.1.0
+      runs_here:
+        description: Whether this machine needs the program, too, whatever O(architecture) is.
+        type: bool
+        default: false
         version_added: 0.1.0
   modules:
     description: Modules of C(go.mod) to download for their files, such as custom resource definitions. A download does not count as a change.
@@ -93,6 +106,9 @@ programs:
       description: Absolute path of the program. It may not exist yet in check mode.
       type: str
       sample: /home/ada/.cache/slipway/programs/vmalert/9a8a3c1f0f5f3e52/vmalert
+    here:
+      description: Path of the program for this machine, with O(programs[].runs_here).
+      type: str
     built:
       description: Whether this run compiled it.
       type: bool

@@ -22,8 +22,8 @@ description:
     --mount=type=secret,id=pip,target=/etc/pip.conf). Neither is stored in the image.
   - This is an action plugin. It runs on the controller and shows the current step.
 requirements:
-  - Root, buildah and git.
-extends_documentation_fragment: [slipway.platform.controller]
+  - buildah and git. Without root, also newuidmap and subordinate IDs.
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.target]
 attributes:
   check_mode:
     support: full

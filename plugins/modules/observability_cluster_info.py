@@ -53,7 +53,7 @@ options:
       value: {description: Value of the taint., type: str}
       effect: {description: "Effect of the taint. If omitted, all effects.", type: str, choices: [NoSchedule, PreferNoSchedule, NoExecute]}
       tolerationSeconds: {description: Seconds for which a pod stays on a node with the effect V(NoExecute)., type: int}
-extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.cluster, slipway.platform.controller, slipway.platform.step, slipway.platform.target]
 attributes:
   check_mode:
     description: Only reads.

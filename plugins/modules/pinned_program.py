@@ -16,7 +16,7 @@ description:
   - If Ansible's Python environment contains a program C(traefik), returns that one instead.
 requirements:
   - py-rattler
-extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step]
+extends_documentation_fragment: [slipway.platform.controller, slipway.platform.step, slipway.platform.target]
 attributes:
   check_mode:
     support: full

@@ -60,8 +60,22 @@ options:
       machine instead of findings.
     type: bool
     default: false
+  builds:
+    description:
+      - The images that the run may build. Then the machine's ability to run the steps of a build is checked.
+      - Root builds V(servers) in any container. For V(changed_services), root gets only a warning.
+    type: str
+    choices: ["", servers, new_services, changed_services]
+    default: ""
+    version_added: 0.1.0
+  architecture:
+    description: Architecture of O(builds). If it is not empty and not this machine's, services need an emulator.
+    type: str
+    choices: ["", amd64, arm64]
+    default: ""
+    version_added: 0.1.0
   programs:
-    description: Programs that must be on the path, each with the Debian package that provides it.
+    description: Programs that must be on the path or in C(/usr/sbin), each with the Debian package that provides it.
     type: dict
     default: {}
   packages:

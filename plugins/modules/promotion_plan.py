@@ -19,6 +19,12 @@ description:
   - If O(store) keeps a plan for the same version and sources, the module goes on with that plan and its requester.
   - Data that cannot be read is unknown, and denies the promotion wherever a gate needs it.
 options:
+  architectures:
+    description: Architectures of the nodes, such as V(amd64). An image for none of them is denied. If empty, none is.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
   environment:
     description: Environment to promote to.
     type: str

@@ -35,6 +35,11 @@ options:
     type: bool
     default: false
     version_added: 0.1.0
+  nodes:
+    description: Whether to read RV(architectures).
+    type: bool
+    default: false
+    version_added: 0.1.0
 attributes:
   check_mode:
     description: Only reads.
@@ -78,6 +83,12 @@ settings:
   description: Variables for an inventory that does not set them. An environment with guests gets the keys with which it signs as their dev.
   returned: success
   type: dict
+  version_added: 0.1.0
+architectures:
+  description: Architectures of the cluster's nodes, with O(nodes); empty if it has none, or they can't be listed.
+  returned: success
+  type: list
+  elements: str
   version_added: 0.1.0
 elsewhere:
   description: The folder with the embedded cluster's data, if another checkout on this machine has it; otherwise empty.

@@ -68,7 +68,8 @@ class EnvironmentLookup(LookupBase):
         score, serving = (self.value(variables, name) or {} for name in ("__slipway_score", "__slipway_serving"))
         own = own_kubeconfig() if stages.stage(str(self.value(variables, "slipway_stage"))).any_role else None
         settings = Settings.read(lambda name: self.value(variables, name))
-        return Environment(settings, results, score, serving, own_kubeconfig=str(own or ""))
+        seen = tuple((variables.get("__slipway_returned") or {}).get("architectures") or ())
+        return Environment(settings, results, score, serving, own_kubeconfig=str(own or ""), seen_architectures=seen)
 
     def value(self, variables: Mapping[str, Any], name: str) -> Any:
         return evaluated(self._templar, variables, name) if self._templar else None

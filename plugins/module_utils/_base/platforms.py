@@ -7,6 +7,7 @@ from __future__ import annotations
 import platform
 
 LINUX, AMD64, ARM64 = "linux", "amd64", "arm64"
+TARGETS = (AMD64, ARM64)
 _KERNEL_NAMES = {AMD64: "x86_64", ARM64: "aarch64"}
 
 
@@ -23,6 +24,16 @@ def architecture() -> str:
 def kernel_name(architecture: str) -> str:
     """Return Linux's name for an architecture, as ``uname -m`` prints it."""
     return _KERNEL_NAMES.get(architecture, architecture)
+
+
+def is_foreign(target: str) -> bool:
+    """Tell whether a build for Linux on ``target`` is one for another machine. "" stands for this machine."""
+    return bool(target) and f"{LINUX}/{target}" != of_this_machine()
+
+
+def runs_on(image: str, node: str) -> bool:
+    """Compare the platform of an image, such as linux/arm64, with the architecture of a node."""
+    return image == f"{LINUX}/{node}" or (image, node) == (f"{LINUX}/386", AMD64)
 
 
 def of_this_machine() -> str:

@@ -17,17 +17,18 @@ import hashlib
 import os
 import resource
 import shlex
+import shutil
 import tomllib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import command
+from ansible_collections.slipway.platform.plugins.module_utils._base import command, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base import files as _files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing
 
-_CAP_SYS_RESOURCE = 24  # capability.h
+CAP_SYS_ADMIN, _CAP_SYS_RESOURCE = 21, 24  # capability.h
 _LIMIT_MAX = 1048576  # podman's own default
 _HELPER_DIRS = (Path("/usr/libexec/podman"), Path("/usr/lib/podman"), Path("/usr/local/libexec/podman"), Path("/usr/local/lib/podman"))
 
@@ -56,18 +57,22 @@ class Machine:
 
 def detect(root: Path = Path("/")) -> Machine:
     """Detect the properties of this machine. ``root`` contains /sys, /proc and /run."""
-    status = (root / "proc/self/status").read_text()
-    effective = next(int(line.split()[1], 16) for line in status.splitlines() if line.startswith("CapEff:"))
     return Machine(
         cgroup=_cgroup(root / "sys/fs/cgroup"),
         systemd=(root / "run/systemd/system").is_dir(),
-        raise_limits=bool(effective >> _CAP_SYS_RESOURCE & 1),
+        raise_limits=has_capability(_CAP_SYS_RESOURCE, root),
         nofile=_hard_limit(resource.RLIMIT_NOFILE),
         # podman first lowers its own limit to the largest process id.
         nproc=min(_hard_limit(resource.RLIMIT_NPROC), int((root / "proc/sys/kernel/pid_max").read_text())),
         runtimes=tuple(name for name in ("crun", "runc") if command.which(name)),
         netavark=bool(netavark(root)),
     )
+
+
+def has_capability(number: int, root: Path = Path("/")) -> bool:
+    status = (root / "proc/self/status").read_text()
+    effective = next(int(line.split()[1], 16) for line in status.splitlines() if line.startswith("CapEff:"))
+    return bool(effective >> number & 1)
 
 
 def netavark(root: Path = Path("/")) -> str:
@@ -100,7 +105,14 @@ def is_hidden(check_mode: bool) -> bool:
 
 def run_dir(data: Path) -> Path:
     """Return the folder for state that a reboot removes. Each data folder has its own."""
-    return Path("/run/slipway") / (data.name if data == data_dir({}) else hashlib.sha256(str(data).encode()).hexdigest()[:12])
+    if os.geteuid() == 0:
+        return Path("/run/slipway") / _short_name(data)
+    # XDG_RUNTIME_DIR would not do: a login, cron and su have different ones, or none, for the same storage.
+    return data / "run" / Path("/proc/sys/kernel/random/boot_id").read_text()[:8]
+
+
+def _short_name(data: Path) -> str:
+    return data.name if data == data_dir({}) else hashlib.sha256(str(data).encode()).hexdigest()[:12]
 
 
 def containers_conf(machine: Machine, data: Path) -> str:
@@ -160,7 +172,7 @@ def environment(cache: Path, env: Mapping[str, str] = os.environ, machine: Machi
     """
     data = data_dir(env)
     # Each data folder has its own configuration, so that runs with different ones do not overwrite it.
-    folder = cache / "podman" if data == data_dir({}) else cache / "podman" / run_dir(data).name
+    folder = cache / "podman" if data == data_dir({}) else cache / "podman" / _short_name(data)
     files = {
         "containers.conf": containers_conf(machine or detect(), data),
         "storage.conf": storage_conf(data),
@@ -171,14 +183,53 @@ def environment(cache: Path, env: Mapping[str, str] = os.environ, machine: Machi
         _files.write_if_different(folder / name, text, 0o644)
     for layers in (data, data / "storage", data / "storage" / "overlay"):
         _files.make_image_folder(layers)
-    # kind mounts this folder into the nodes. It does not exist if the kernel has no modules.
-    Path("/lib/modules").mkdir(parents=True, exist_ok=True)
+    if os.geteuid() == 0:
+        # kind mounts this folder into the nodes. It does not exist if the kernel has no modules.
+        Path("/lib/modules").mkdir(parents=True, exist_ok=True)
     return {
+        **({} if os.geteuid() == 0 else _apart_from_the_users(data, env)),
         "CONTAINERS_CONF": str(folder / "containers.conf"),
         "CONTAINERS_STORAGE_CONF": str(folder / "storage.conf"),
         "CONTAINERS_REGISTRIES_CONF": str(folder / "registries.conf"),
         "KIND_EXPERIMENTAL_PROVIDER": "podman",
     }
+
+
+def _apart_from_the_users(data: Path, env: Mapping[str, str]) -> dict[str, str]:
+    """Without root, buildah keeps state and caches in the user's XDG folders, whatever its files say.
+
+    It gets others, with a link to the file of ``podman login``.
+    """
+    run = run_dir(data)
+    _files.make_private_folder(run / "containers")
+    for of_earlier_boot in set(run.parent.iterdir()) - {run}:
+        shutil.rmtree(of_earlier_boot, ignore_errors=True)
+    logins = Path(env.get("XDG_RUNTIME_DIR") or "/nonexistent", "containers/auth.json")
+    if os.access(logins, os.R_OK):
+        with suppress(FileExistsError):
+            (run / "containers/auth.json").symlink_to(logins)
+    return {"XDG_RUNTIME_DIR": str(run), "XDG_DATA_HOME": str(data)}
+
+
+def build_environment(cache: Path, architecture: str = "") -> dict[str, str]:
+    """Return ``environment`` for buildah, which runs its steps without an OCI runtime.
+
+    Another architecture has its own storage, since a name such as python:3 stands for one image there.
+    """
+    machine, env = detect(), dict(os.environ)
+    if platforms.is_foreign(architecture):
+        env["XDG_DATA_HOME"] = str(data_dir() / architecture)
+    return environment(cache, env, replace(machine, runtimes=(*machine.runtimes, "runc")))
+
+
+def as_root(argv: Sequence[str], cache: Path) -> tuple[list[str], dict[str, str]]:
+    """Return a command, and variables for it, that may give files to any user.
+
+    For an ordinary user, it runs as root of a user namespace. Ubuntu 24.04 lets buildah create one, but not unshare(1).
+    """
+    if os.geteuid() == 0:
+        return list(argv), {}
+    return [command.find("buildah", "buildah"), "unshare", "--", *command.tethered(argv)], build_environment(cache)
 
 
 def idle_mounts(mounts: str, data: Path) -> list[str]:

@@ -36,7 +36,7 @@
 - name: Check the rules of the services with vmalert
   slipway.platform.service_rules_info:
     services: "{{ observability_services }}"
-    vmalert: "{{ (__observability_compiled.results | map(attribute='programs') | combine).vmalert.path }}"
+    vmalert: "{{ (__observability_compiled.results | map(attribute='programs') | combine).vmalert.here }}"
   when: "'alerts' in __observability_running"
 
 # Check mode compiles nothing, so there may be no programs for the images yet.

@@ -58,7 +58,7 @@ __observability_sources:
   - folder: victoria
     programs:
       - {name: victoria-metrics, package: github.com/VictoriaMetrics/VictoriaMetrics/app/victoria-metrics}
-      - {name: vmalert, package: github.com/VictoriaMetrics/VictoriaMetrics/app/vmalert}
+      - {name: vmalert, package: github.com/VictoriaMetrics/VictoriaMetrics/app/vmalert, runs_here: true}
       - {name: vmauth, package: github.com/VictoriaMetrics/VictoriaMetrics/app/vmauth}
       - {name: victoria-logs, package: github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs}
       - &agent {name: log-agent, package: ./log-agent}

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, elf, platforms
 from support.actions import run
 
 pytestmark = pytest.mark.slow
@@ -42,6 +42,14 @@ def source(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def printed(result: dict[str, Any], name: str) -> str:
     return subprocess.run([result["programs"][name]["path"]], capture_output=True, text=True, check=True).stderr
+
+
+def test_a_program_for_other_nodes_can_also_run_here(source: Path) -> None:
+    other = next(name for name in platforms.TARGETS if platforms.is_foreign(name))
+    result = run("go_program", source=str(source), programs=[{"name": "app", "runs_here": True}], architecture=other)
+    compiled = result["programs"]["app"]
+    assert elf.architecture_of(Path(compiled["path"])) == other
+    assert elf.architecture_of(Path(compiled["here"])) == platforms.architecture()
 
 
 def test_programs_are_compiled_once_for_the_same_source(source: Path) -> None:

@@ -91,9 +91,9 @@ def test_the_readme_says_whether_the_example_needs_root(role: str) -> None:
     introduction = (CHECKOUT / "roles" / role / "README.md").read_text().partition("```")[0]
     said = re.findall(r"needs (no )?root", introduction)
     tasks = "".join(path.read_text() for path in (CHECKOUT / "roles" / role / "tasks").rglob("*.yml"))
-    builds = re.search(r"slipway\.platform\.(debian_image|kind_node_image):", tasks)
+    runs_containers = re.search(r"slipway\.platform\.(kind_cluster|registry_container):", tasks)
     assert said, "say before the example that it needs root, or no root"
-    assert not (builds and any(said)), "the role builds an image, which needs root"
+    assert not (runs_containers and any(said)), "the role starts containers, which need root"
 
 
 @for_all(RUN_BY_SCENARIOS)

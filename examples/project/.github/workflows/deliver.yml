@@ -32,7 +32,7 @@ env:
 
 defaults:
   run:
-    shell: sudo --preserve-env bash -e {0} # building images needs root
+    shell: sudo --preserve-env bash -e {0} # jobs install Debian packages
 
 jobs:
   order:

@@ -18,7 +18,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command, files, lock
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command, files, lock, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, Missing, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import mirror
 
@@ -70,17 +70,28 @@ def download(suite: str, packages: Sequence[str], folder: Path, cache: Path, log
     return sorted(folder.glob("*.deb"))
 
 
-def with_lists(suite: str, archives: Path, log: Path, work: Callable[[Lists], None], *, fresh: bool = False) -> None:
-    """Call ``work`` with the lists of a suite; with ``fresh``, fetch them first. If the mirror has moved on since, repeat it with new lists."""
+def with_lists(
+    suite: str,
+    archives: Path,
+    log: Path,
+    work: Callable[[Lists], None],
+    *,
+    fresh: bool = False,
+    foreign: str = "",
+) -> None:
+    """Call ``work`` with the lists of a suite; with ``fresh``, fetch them first. If the mirror has moved on since, repeat it with new lists.
+
+    ``foreign``: the architecture of the packages, if it is not this machine's.
+    """
     started = time.time()
-    lists = _lists(suite, archives, log, started if fresh else started - _FRESH_SECONDS)
+    lists = _lists(suite, archives, log, started if fresh else started - _FRESH_SECONDS, foreign)
     reused = lists.fetched < started
     try:
         work(lists)
     except CommandFailed as error:
         if not (reused and _OUTDATED.search(error.message)):
             raise
-        work(_lists(suite, archives, log, started))
+        work(_lists(suite, archives, log, started, foreign))
 
 
 def find_mirror() -> mirror.Mirror:
@@ -103,14 +114,18 @@ def network_settings(dump: str) -> str:
 
 def architecture() -> str:
     """Return Debian's name for this machine's architecture, for example amd64."""
-    return command.run([command.find("dpkg", "dpkg"), "--print-architecture"], deadline=_DEADLINE).stdout.strip()
+    dpkg = command.which("dpkg")
+    if dpkg is None:  # a run can still plan, and use recorded images
+        return platforms.architecture()
+    return command.run([dpkg, "--print-architecture"], deadline=_DEADLINE).stdout.strip()
 
 
-def _lists(suite: str, archives: Path, log: Path, since: float) -> Lists:
+def _lists(suite: str, archives: Path, log: Path, since: float, foreign: str) -> Lists:
     """Return lists that were fetched after the time ``since``."""
     sources = find_mirror().sources(suite, KEYRING)
     network = network_settings(command.run([command.find("apt-config", "apt"), "dump"], deadline=_DEADLINE).stdout)
-    home = archives.absolute() / "lists" / build_cache.key_of({"sources": sources, "network": network})
+    inputs = {"sources": sources, "network": network} | ({"architecture": foreign} if foreign else {})
+    home = archives.absolute() / "lists" / build_cache.key_of(inputs)
     archives.mkdir(parents=True, exist_ok=True)
     files.make_private_folder(home)  # the addresses of mirror and proxy may contain passwords
     newest = home / "newest"
@@ -121,13 +136,13 @@ def _lists(suite: str, archives: Path, log: Path, since: float) -> Lists:
                 if old.stat().st_mtime < time.time() - _KEPT_SECONDS:
                     shutil.rmtree(old)
             lists = Lists(home / str(time.time_ns()))
-            _configure(lists, sources, network)
+            _configure(lists, sources, network, foreign)
             _fetch(lists, suite, log)
             newest.symlink_to(lists.folder.name)
         return Lists(home / newest.readlink())
 
 
-def _configure(lists: Lists, sources: str, network: str) -> None:
+def _configure(lists: Lists, sources: str, network: str, foreign: str) -> None:
     folder = lists.folder
     for below in ("lists/partial", "root/etc/apt/apt.conf.d", "root/etc/apt/preferences.d", "root/var/cache/apt", "none"):
         (folder / below).mkdir(parents=True)
@@ -146,6 +161,8 @@ def _configure(lists: Lists, sources: str, network: str) -> None:
     # The last two are mmdebstrap's values. The index depends on them.
     alone = {"Dir": folder / "root", "Dir::State::status": "/dev/null", "APT::Architectures": architecture(), "pkgCacheGen::ForceEssential": ","}
     alone["Debug::NoLocking"] = "true"  # apt would lock /dev, the folder of that status file
+    if foreign:
+        alone |= {"APT::Architecture": foreign, "APT::Architectures": foreign}
     settings, own = ("".join(f'{name} "{value}";\n' for name, value in values.items()) for values in (shared, alone))
     files.write(lists.sources, sources)
     # Images start with a merged /usr. The package that would convert it needs all of Perl.

@@ -13,11 +13,12 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
+from ansible_collections.slipway.platform.plugins.module_utils._base import platforms, timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._base.versions import tags as tag_names
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import platforms as image_platforms
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Connect
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import canonical
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference, check_tag
@@ -85,6 +86,7 @@ class Request:
     descriptions: Mapping[str, Mapping[str, str]] | None = None
     way_back: Mapping[str, Any] | None = None
     asks_gates: bool = True
+    architectures: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -161,7 +163,8 @@ def _prepare(request: Request, policy: Policy, connect: Connect, now: datetime) 
     drilled = _drilled(request, plan, here, trust) if policy.needs(DRILLS) else Facts()
     judged = [_judge(request, change, plan, policy, list(looked.values()), drilled, trust, connect, now) for change in plan.changes]
     effects = _effects(request, plan)
-    verdicts = _verdicts(judged, _refused(plan, since, effects), bool(request.commit))
+    refused = [*_refused(plan, since, effects), *_unrunnable(plan, request.architectures, connect)]
+    verdicts = _verdicts(judged, refused, bool(request.commit))
     stands = _may_stand(request, verdicts) and _stands(today, here)
     if stands and request.begun and _was_carried_out(request.begun.plan, today, recorded):
         return _recorded(request.begun)
@@ -296,6 +299,23 @@ def _refused(plan: Plan, since: Sequence[str], effects: Sequence[Mapping[str, An
     """
     changed = [(change.service, deny("plan", "changed", f"changed since it was planned: {text}")) for text in since for change in plan.changes[:1]]
     return changed + [(str(one["service"]), deny("registry", str(one["reason"]), str(one["msg"]))) for one in effects if one["state"] == "failed"]
+
+
+def _unrunnable(plan: Plan, nodes: Sequence[str], connect: Connect) -> Verdicts:
+    """Deny each image that tells its platforms, and has none for the architectures of these nodes."""
+    verdicts = []
+    for change in plan.changes if nodes else ():
+        source = Reference.parse(change.source)
+        registry = connect(source.registry)
+        manifest = registry.find(source.repository, change.digest)
+        told = image_platforms.of_image(registry, source.repository, manifest) if manifest else []
+        if told and not any(platforms.runs_on(platform, node) for platform in told for node in nodes):
+            reason = (
+                f"the image is for {printable(', '.join(told))}, but the nodes are {' and '.join(nodes)}: "
+                f"build it again, with slipway_architecture: {nodes[0]} in the environment that builds"
+            )
+            verdicts.append((change.service, deny("nodes", "architecture", reason)))
+    return verdicts
 
 
 def _check(request: Request, policy: Policy) -> None:

@@ -11,7 +11,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import documented
+from ansible_collections.slipway.platform.plugins.module_utils._base import documented, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import PACKAGE
 from ansible_collections.slipway.platform.plugins.module_utils._base.feature import TEXT, TEXTS, Feature, Option, Variables
@@ -31,6 +31,10 @@ _COMMON: Variables = {
     "slipway_domain": (
         "A service's host is its name below this domain, unless its item sets C(host). On OpenShift, it is optional.",
         {},
+    ),
+    "slipway_architecture": (
+        "Architecture for which images are built. If empty, it is that of the nodes.",
+        {"choices": ["", *platforms.TARGETS]},
     ),
     "slipway_services": ("Services, with the settings that differ from their C(score.yaml).", {"like": "score_info.services"}),
     "slipway_secrets": ("Names of secrets, never values.", {"like": "secrets_wanted"}),

@@ -61,6 +61,7 @@ class Environment:
     """The roles of the current run. ``stage``: its first one."""
     stage: str = ""
     own_kubeconfig: str = ""
+    seen_architectures: tuple[str, ...] = ()
     """A person's kubeconfig, which replaces the environment's."""
 
     @property

@@ -57,6 +57,7 @@ class Switches:
     allowed: bool = False  # the gates have allowed a promotion that provisions
     deploys: bool = False  # the stage deploy follows in this run
     failover: bool = False
+    builds_elsewhere: bool = False  # another job of a pipeline runs the steps of the services' builds
     offline: bool = False
     migrate_again: Sequence[str] = ()
     refresh: Sequence[str] = ()
@@ -77,6 +78,7 @@ class Switches:
             **options,
             **marks,
             plan=is_set("plan"),
+            builds_elsewhere=bool(value("image_order_dir") or value("image_built_dir")),
             failover=is_set("__failover"),
             offline=is_on(value("slipway_offline")),
             migrate_again=_names(value("migrate_again")),
@@ -164,16 +166,17 @@ class Run:
         return bool(_BUILDING & set(self.roles))
 
     def on_this_machine(self, settings: Settings) -> bool:
-        """Whether the run builds images, or works on the containers of an embedded cluster. Only that needs root, Linux and the machine's lock."""
+        """Whether the run builds images, or works on containers. Only that needs Linux and the machine's lock."""
+        # A check builds nothing.
+        builds = not self.checks and bool(_BUILDING.intersection(self.roles) - {"registry"})
+        return builds or self.on_containers(settings)
+
+    def on_containers(self, settings: Settings) -> bool:
+        """Whether the run works on the containers of an embedded cluster or registry. Only that needs root."""
+        is_embedded = settings.registry_provider == "local" or settings.cluster_provider == "kind"
         mounts = "backup" in self.roles and bool(settings.slipway_backups) and self.stage != "deploy"
         on_nodes = settings.runs_cluster and ("kind" in self.roles or self.row.on_nodes)
-        return self._builds_here(settings) or on_nodes or (settings.cluster_provider == "kind" and mounts)
-
-    def _builds_here(self, settings: Settings) -> bool:
-        """A check builds nothing, but it must ask the containers of an embedded cluster or registry."""
-        if settings.registry_provider == "local" or settings.cluster_provider == "kind":
-            return self.builds
-        return not self.checks and bool(_BUILDING.intersection(self.roles) - {"registry"})
+        return (is_embedded and self.builds) or on_nodes or (settings.cluster_provider == "kind" and mounts)
 
     def lacks_state(self, settings: Settings) -> bool:
         """Whether this is a run of site.yml by a user who may not read the state, as after a run of root."""

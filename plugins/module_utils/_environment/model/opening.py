@@ -34,12 +34,17 @@ def _lock(environment: Environment, run: Run, features: Mapping[str, Any]) -> di
         # Without the cluster, an empty list would say that nothing waits. A saved plan needs none.
         "required": run.row.lists_plans and not given.plan and environment.settings.cluster_provider != "existing",
         "lacks_state": run.lacks_state(environment.settings),
+        "nodes": environment.settings.cluster_provider != "kind" and _needs_architecture(run),
         "scrapers": bool(features["scrapers"]),
         "region": bool(environment.settings.standby_region) and run.uses_cluster and asks_store,
         # A takeover ends another run, so the playbooks first make sure that their rollback is allowed.
         "lease": not (run.checks or run.reads or given.take_over),
         "rebuilds": run.stage == "rebuild",
     }
+
+
+def _needs_architecture(run: Run) -> bool:
+    return not run.switches.offline and (run.builds or run.promotes or "backup" in run.roles or run.stage == "rebuild")
 
 
 def _records(environment: Environment, run: Run) -> dict[str, bool]:

@@ -15,7 +15,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.switches im
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.objects import plain
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import declaration as patches
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import verification
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, verification
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.closing import Command
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import signer as signer_of
@@ -163,6 +163,7 @@ class Promotion:
             "requester": requester if request.requester is None else request.requester,
             "environments": [{**here, "namespace": environment.settings.slipway_namespace}, *settings.others],
             "moving_tags": settings.moving_tags,
+            "architectures": architecture.of_nodes(environment),
             "descriptions": environment.kept["requested"],
             "way_back": environment.kept["way_back"],
             "named": request.named(),

@@ -44,6 +44,7 @@ class Settings:
     slipway_guest_of: str = ""
     slipway_namespace: str = ""
     slipway_domain: str = ""
+    slipway_architecture: str = ""
     slipway_services: Sequence[Mapping[str, Any]] = ()
     slipway_secrets: Sequence[Mapping[str, Any]] = ()
     slipway_resources: Sequence[Mapping[str, Any]] = ()
@@ -84,6 +85,7 @@ class Settings:
     eks_name: str = ""
     eks_zones: Sequence[str] = ()
     eks_nodes: str = "auto"
+    eks_nodegroups: Sequence[Any] = ()
     eks_cluster: str = "slipway"
     ingress_aws: Mapping[str, Any] = field(default_factory=dict)
     ingress_gateway: Mapping[str, Any] = field(default_factory=dict)

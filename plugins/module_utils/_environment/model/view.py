@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-import platform
+import os
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
@@ -13,6 +13,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import docu
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import declaration as secrets
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import (
+    architecture,
     checks,
     closing,
     guests,
@@ -113,7 +114,7 @@ def _estimated_cluster(settings: Settings) -> dict[str, Any]:
 def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
     settings = environment.settings
     mistakes = [*checks.mistakes(settings), *checks.taken(environment)]
-    mistakes += machine.mistakes(settings, run, platform.machine())
+    mistakes += architecture.mistakes(settings)
     mistakes += (mistake for feature in FEATURES for mistake in feature.conflicts(environment))
     mistakes += guests.mistakes(environment)
     mistakes += checks.renamed(settings, str(environment.results.of("kind").get("name") or ""))
@@ -142,7 +143,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "missing": dict.fromkeys(checks.missing(settings), ""),
         "mistakes": [{"that": False, "otherwise": mistake} for mistake in mistakes],
         "aws": _account(settings) if settings.on_aws and not run.switches.offline else {},
-        "machine": machine.needs(settings, environment.results, run, environ),
+        "machine": machine.needs(settings, environment.results, run, environ, os.geteuid()) | _target(environment),
     }
 
 
@@ -163,6 +164,10 @@ def _services(environment: Environment) -> dict[str, Any]:
     }
 
 
+def _target(environment: Environment) -> dict[str, str]:
+    return {"architecture": architecture.foreign(environment)}
+
+
 def _images(environment: Environment) -> dict[str, Any]:
     return {
         "registry": environment.registry,
@@ -172,7 +177,8 @@ def _images(environment: Environment) -> dict[str, Any]:
         "possible_repositories": environment.possible_repositories,
         "scanned": environment.scanned,
         # Without records, each machine would build its own images from the packages of its day, and restart the servers.
-        "pinned_images": {"record_dir": f"{environment.settings.slipway_state_dir}/images"},
+        "pinned_images": {"record_dir": f"{environment.settings.slipway_state_dir}/images", **_target(environment)},
+        "target": _target(environment),
         "images_lock": environment.images_lock,
     }
 

@@ -10,10 +10,11 @@ import shlex
 import shutil
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import command
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
@@ -22,10 +23,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ports impor
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.errors import NO_CREDENTIALS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import installed
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.machine import FOR_A_CLUSTER
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ability
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import kernel
 
 GIB = 1024**3
 _TAGS_OF_ANSIBLE = ("all", "tagged", "untagged", "always", "never")
+_NEEDS_ROOT = "this user is not root, but the embedded cluster and registry need root: run it again as root (sudo -i)"
 _NOT_ROOT = (
     "this user is not root, so the check looks neither at containers, nor at the firewall, nor at root's caches and "
     "free disk; without --check, this run needs root (sudo -i)"
@@ -39,6 +43,7 @@ class Request:
     ``files``: paths by setting, empty if unset; ``asked``: the tags of this run; ``tags``: all known tags; ``absent``: names of missing results of
     earlier runs; ``elsewhere``: problems that other checks found, and ``warnings`` theirs.
     ``nodes``: "new" or "existing" if the run starts the nodes of the embedded cluster.
+    ``builds`` and ``architecture``: as the options of the module.
     """
 
     environment: str
@@ -60,6 +65,8 @@ class Request:
     nodes: str = ""
     packages: Mapping[str, str] = field(default_factory=dict)
     check_mode: bool = False
+    builds: str = ""
+    architecture: str = ""
 
 
 @dataclass(frozen=True)
@@ -74,6 +81,7 @@ class Machine:
     unreadable: Callable[[Path], str]
     without_debian: Callable[[], str] = str
     for_nodes: Callable[[], Sequence[kernel.Finding]] = tuple
+    cannot_build: Callable[[str], str] = lambda _architecture: ""
 
 
 @dataclass(frozen=True)
@@ -87,7 +95,7 @@ def this_machine() -> Machine:
     meminfo = Path("/proc/meminfo")  # only Linux has it, and only the embedded cluster asks for memory
     memory = _available_memory(meminfo) if meminfo.exists() else 0
     facts = (os.geteuid(), command.which, listener_of, _free_disk, memory, unreadable, _without_debian)
-    return Machine(*facts, kernel.of_this_machine)
+    return Machine(*facts, kernel.of_this_machine, partial(ability.obstacle, build_cache.cache_dir()))
 
 
 def check(request: Request, machine: Machine) -> Result:
@@ -99,6 +107,9 @@ def check(request: Request, machine: Machine) -> Result:
     fatal = [each.text for each in hindering if each.certain and request.nodes == "new"]
     warnings = [*request.warnings, *(each.text for each in hindering if each.text not in fatal)]
     warnings += _shared_disk(request.disk, machine) if request.nodes == "new" else ()
+    for_builds = _obstacles_to_builds(request, machine)
+    may_build_nothing = machine.uid == 0 and request.builds == "changed_services"
+    (warnings if may_build_nothing else fatal).extend(for_builds)
     findings = [
         *_tags(request),
         *_settings(request),
@@ -121,6 +132,23 @@ def check(request: Request, machine: Machine) -> Result:
         message += "".join(f"\n  next:  {step}" for step in _without_aws(request))
         raise InvalidInput(message, findings=findings, warnings=warnings)
     return Result(request.environment, warnings=warnings)
+
+
+def _obstacles_to_builds(request: Request, machine: Machine) -> list[str]:
+    if not request.builds or (machine.uid == 0 and request.builds == "servers"):
+        return []
+    if any(_user(request, machine)) or any(_programs(request.programs, machine)):
+        return []  # these come first
+    emulated = "" if request.builds == "servers" else request.architecture  # most servers are only unpacked
+    return list(filter(None, [machine.cannot_build(emulated)]))
+
+
+def obstacles_to_a_cluster(machine: Machine) -> list[str]:
+    """Return the reasons for which no new embedded cluster can start, whatever its inventory says."""
+    needs_root = [_NEEDS_ROOT] if machine.uid != 0 else []
+    of_kernel = [finding.text for finding in machine.for_nodes() if finding.certain]
+    obstacles = [*needs_root, *_programs(FOR_A_CLUSTER | {"buildah": "buildah"}, machine), *of_kernel]
+    return obstacles or list(filter(None, [machine.cannot_build("")]))
 
 
 def _for_an_ordinary_user(request: Request, machine: Machine) -> Request:
@@ -186,7 +214,7 @@ def _files(request: Request, machine: Machine) -> Iterable[str]:
 
 def _user(request: Request, machine: Machine) -> Iterable[str]:
     if request.root and machine.uid != 0:
-        yield "this user is not root, but building images and the embedded cluster's nodes requires root: run it again as root (sudo -i)"
+        yield _NEEDS_ROOT
 
 
 def _programs(programs: Mapping[str, str], machine: Machine) -> Iterable[str]:

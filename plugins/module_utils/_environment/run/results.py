@@ -45,6 +45,7 @@ class StoredResults:
     asleep: str = ""
     settings: dict[str, Any] = field(default_factory=dict)
     limited: str = ""
+    architectures: list[str] = field(default_factory=list)
     changed: ClassVar[bool] = False
 
 

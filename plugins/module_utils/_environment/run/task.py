@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress, printable
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws import identity
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import architectures
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.findings import Judge, Verdict, variable_of
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.prerequisites import Prerequisite
 from ansible_collections.slipway.platform.plugins.module_utils._environment.run import preflight as checks
@@ -119,6 +120,8 @@ def results_info(params: dict[str, Any], check_mode: bool, progress: Progress) -
     found = kept.find(Path(params["directory"]))
     found = replace(found, warnings=(*fetched.warnings, *found.warnings), unknown=fetched.unknown, elsewhere=fetched.elsewhere, asleep=fetched.asleep)
     found = replace(found, limited=fetched.limited)
+    if params.get("nodes") and not fetched.unknown and backend.kubeconfig.exists():
+        found = replace(found, architectures=architectures.of_nodes(backend.kubeconfig))
     found = _as_guest(found, backend) if backend.host else _as_host(found)
     if params.get("required") and found.unknown and f"{backend.provider}_result" not in found.results:
         raise Unreachable(printable(found.unknown))

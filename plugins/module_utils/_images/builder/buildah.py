@@ -66,6 +66,7 @@ class Recipe:
     ``base_layers`` are the compressed layers of the bases by their ``diff_id``. ``cache`` keeps layers for the next build.
     ``translated``: the Containerfile for buildah. ``secrets``: values by name. ``pinned``: whether the pinned buildah
     builds it. ``origin``: the image on which the built stage stands.
+    ``foreign``: the architecture, if it is not this machine's.
     """
 
     name: str
@@ -80,6 +81,7 @@ class Recipe:
     secrets: Mapping[str, bytes] = field(repr=False)
     pinned: bool = False
     origin: str = ""
+    foreign: str = ""
 
     @property
     def program(self) -> str:
@@ -195,7 +197,7 @@ def _failed(
     """
 
     def pull(image: str) -> list[str]:
-        argv = [command.find("buildah", "buildah"), "pull", *registry, "--", image]
+        argv = [command.find("buildah", "buildah"), "pull", *registry, *platform_option(recipe.foreign), "--", image]
         return command.run(argv, deadline=_DEADLINE, env=environment, check=False).stderr.split("\n")
 
     step = shown.step.partition(": ")[2]
@@ -224,13 +226,17 @@ def _failed(
 
 def _arguments(recipe: Recipe, folder: Path, translated: Translated) -> list[str]:
     argv = [recipe.program, "build", "--isolation=chroot", f"--format={translated.format}"]
-    argv += ["--layers", "--force-rm", "--identity-label=false"]
+    argv += ["--layers", "--force-rm", "--identity-label=false", *platform_option(recipe.foreign)]
     argv += [f"--timestamp={recipe.source.epoch}", *_secret_options(recipe, folder)]
     contexts = [*([containerfile.FILES] if translated.files else []), *translated.writable]
     argv += [f"--build-context={name}={folder / name}" for name in contexts]
     # The copied context contains no ignored files.
     argv.append("--ignorefile=/dev/null")
     return argv + [f"--build-arg={name}={value}" for name, value in sorted(recipe.all_arguments.items())]
+
+
+def platform_option(foreign: str) -> list[str]:
+    return [f"--platform=linux/{foreign}"] if foreign else []
 
 
 def _secret_options(recipe: Recipe, folder: Path) -> Iterator[str]:

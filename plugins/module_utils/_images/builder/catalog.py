@@ -46,6 +46,7 @@ class Request:
     registry: Registry | None = None
     check_mode: bool = False
     on_line: Report = ignore
+    architecture: str = ""
 
 
 @dataclass(frozen=True)
@@ -81,6 +82,7 @@ def request_from(params: Mapping[str, Any], cache: Path, check_mode: bool, on_li
         registry=_registry(params["registry"], check_mode) if params["registry"] else None,
         check_mode=check_mode,
         on_line=on_line,
+        architecture=params.get("architecture") or "",
     )
 
 
@@ -101,7 +103,7 @@ def registry_files(option: Mapping[str, Any], check_mode: bool) -> tuple[str, Pa
 def keep(request: Request) -> Result:
     """Ensure that every image exists. Take it from the registry or the cache, or build it, two at a time."""
     debian.check_names(request.images)
-    architecture = debian.architecture()
+    architecture = request.architecture or debian.architecture()
     with request.registry or nullcontext(), ThreadPoolExecutor(_PARALLEL) as pool:
         kept = list(pool.map(lambda image: _keep_one(request, image, architecture), request.images))
     return Result({image.name: image for image, _ in kept}, [diff for _, diff in kept if diff["before"] != diff["after"]])

@@ -10,12 +10,12 @@ from __future__ import annotations
 import json
 import shutil
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import files
+from ansible_collections.slipway.platform.plugins.module_utils._base import elf, files
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
@@ -114,6 +114,9 @@ def build(image: Image, folder: Path, log: Path, archives: Path, architecture: s
     packages = image.packages if image.variant == "minbase" else (*image.packages, "base-files")
     # People raise the generation to get a fix that may be minutes old.
     recipe = rootfs.Recipe(image.suite, image.variant, packages, image.without, image.run, image.source_date_epoch, fresh=image.generation != "1")
+    if architecture != apt.architecture():
+        _check_programs(image, architecture)
+        recipe = replace(recipe, foreign=architecture)
     root = rootfs.assemble(recipe, work, archives, log, on_line)
     remove = [*layer.TRIM, *image.remove]
     entries = list(image.entries)
@@ -129,6 +132,13 @@ def build(image: Image, folder: Path, log: Path, archives: Path, architecture: s
     layout.add_image(config, [descriptor], {names.CREATED: created, names.TITLE: image.name})
     (folder / "packages.json").write_text(json.dumps([f"{p.name}={p.version}" for p in root.packages], indent=1))
     shutil.rmtree(work)
+
+
+def _check_programs(image: Image, architecture: str) -> None:
+    for file in (entry.content for entry in image.entries if isinstance(entry.content, Path)):
+        if (found := elf.architecture_of(file)) not in ("", architecture):
+            said = f"the image {image.name} is for {architecture}, but {file} is a program for {found}"
+            raise InvalidInput(f"{said}: name one for {architecture}")
 
 
 def _config(image: Image, architecture: str, created: str, diff_id: str) -> dict[str, Any]:

@@ -31,7 +31,7 @@ _PULLS = (
     ),
     (
         r"no image found in (?:manifest list|image index)",
-        "{image} has no variant for this machine's architecture",
+        "{image} has no variant for the architecture of this build",
         "choose another tag or image",
     ),
     (

@@ -23,7 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.oci impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Registry
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import services
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import buildah, services
 
 _ORDER, _BASES, _BUILT, _SBOM = "order/order.json", "order/bases", "built", "sbom.json"
 _DEADLINE = 600.0
@@ -55,7 +55,7 @@ def order(request: services.Request, params: Mapping[str, Any], folder: Path) ->
     # The next job may have its checkout in another place.
     wanted = [each for each in params["services"] if each["name"] in absent]
     relative = [{**each, "source": os.path.relpath(each["source"], request.project)} for each in wanted]
-    written = {"services": relative, "bases": used_bases, "host": request.registry.host}
+    written = {"services": relative, "bases": used_bases, "host": request.registry.host, "architecture": request.target}
     files.write(folder / _ORDER, json.dumps(written, indent=1), 0o644)
     return services.Result({}, absent)
 
@@ -71,6 +71,7 @@ def ordered(folder: Path, project: Path) -> dict[str, Any]:
         "bases": found["bases"],
         "registry": {"host": found["host"], "aws_profile": ""},
         "project_dir": str(project),
+        "architecture": found.get("architecture", ""),
     }
 
 
@@ -83,7 +84,8 @@ def fill(request: services.Request, folder: Path) -> Filled:
     local, layers = dict[str, str](), dict[str, dict[str, Descriptor]]()
     for number in _own_bases(request) if built else ():
         layout = Layout(folder / _BASES / f"base-{number}")
-        pull = [command.find("buildah", "buildah"), "pull", "--quiet", f"oci:{layout.path.name}"]
+        platform = buildah.platform_option(request.foreign)
+        pull = [command.find("buildah", "buildah"), "pull", "--quiet", *platform, f"oci:{layout.path.name}"]
         said = command.run(pull, deadline=_DEADLINE, env=request.environment(), cwd=layout.path.parent).stdout
         name = sorted(request.bases)[number]
         local[name] = said.split()[-1]

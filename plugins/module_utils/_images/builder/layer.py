@@ -152,7 +152,7 @@ class _Tree:
                 plain = tarfile.TarInfo(path)
                 plain.mode, plain.uid, plain.gid = info.mode, info.uid, info.gid
                 plain.mtime = latest if fixed else min(int(info.mtime), latest)
-                plain.pax_headers = {name: value for name, value in info.pax_headers.items() if name.startswith(_XATTR)}
+                plain.pax_headers = {name: value for name, value in info.pax_headers.items() if _is_kept(name)}
                 plain.type, plain.linkname = info.type, info.linkname
                 if holder is None:
                     data = self.contents.get(path, b"")
@@ -165,6 +165,11 @@ class _Tree:
                     written[holder.offset_data] = path
                     plain.type, plain.linkname, plain.size = tarfile.REGTYPE, "", holder.size
                     tar.addfile(plain, self.source.extractfile(holder))
+
+
+def _is_kept(header: str) -> bool:
+    """Keep extended attributes, except the notes of an overlay that an ordinary user has mounted."""
+    return header.startswith(_XATTR) and ".user.overlay." not in header
 
 
 def compose(root: Path, target: Path, *, remove: Sequence[str], entries: Sequence[Entry], epoch: int) -> Layer:

@@ -144,7 +144,7 @@ class File:
 def parse(text: str, name: str, given: Mapping[str, str]) -> File:
     """``given``: the arguments of the build. Raise ``InvalidInput`` for a heredoc without an end."""
     file = File([], [])
-    outer: dict[str, str | None] = dict(PLATFORM)
+    outer: dict[str, str | None] = {name: given.get(name, value) for name, value in PLATFORM.items()}
     for each in instructions(text, name):
         if each.word == "FROM":
             each.variables = outer

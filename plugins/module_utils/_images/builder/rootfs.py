@@ -16,8 +16,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import command as _command
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Missing
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.apt import apt
-from ansible_collections.slipway.platform.plugins.module_utils._images.builder import dpkg
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import ability, dpkg
 
 _DEADLINE = 1800.0
 _MERGE_USR = 'for d in bin sbin lib lib32 lib64 libx32; do mkdir -p "$1/usr/$d"; ln -s "usr/$d" "$1/$d"; done; mkdir -p "$1/proc" "$1/sys"'
@@ -42,6 +44,7 @@ class Recipe:
     """The packages to install. ``run``: commands to run inside (also in distroless) for files that only the system itself can create.
 
     ``fresh``: fetch the package lists now, even if the cache has recent ones.
+    ``foreign``: the architecture, if it is not this machine's.
     """
 
     suite: str
@@ -51,13 +54,17 @@ class Recipe:
     run: Sequence[Sequence[str]]
     epoch: int | None = None
     fresh: bool = False
+    foreign: str = ""
 
 
 def assemble(recipe: Recipe, folder: Path, archives: Path, log: Path, on_line: Callable[[str], None] | None = None) -> Root:
     """Create the root file system in ``folder``. ``archives`` (``apt.ARCHIVES`` in the cache) keeps packages and lists for the next image."""
+    _check_machine(recipe, archives.parent)
     tar, listing, status = folder / "root.tar", folder / "archives.txt", folder / "status"
     argv = [_command.find("mmdebstrap", "mmdebstrap"), "--format=tar", f"--include={','.join(recipe.packages)}"]
     argv += [f"--setup-hook={_take_archives(archives)}", f"--setup-hook={_MERGE_USR}"]
+    # mmdebstrap's own check for an emulator needs arch-test, and fails in containers.
+    argv += [f"--architectures={recipe.foreign}", "--skip=check/qemu"] if recipe.foreign else []
     # The lists are shared, so mmdebstrap must neither update nor remove them.
     argv += [f"--skip={step}" for step in ("update", "download/empty", "essential/unlink", "cleanup/apt")]
     if recipe.variant == "minbase":
@@ -66,7 +73,7 @@ def assemble(recipe: Recipe, folder: Path, archives: Path, log: Path, on_line: C
     else:
         # The variant extract has a single kind of hook, which gets the list of unpacked packages.
         omitted = [*(name for name in dpkg.WITHOUT if name not in recipe.packages), *recipe.without]
-        status.write_text(dpkg.stand_ins(omitted, apt.architecture()))
+        status.write_text(dpkg.stand_ins(omitted, recipe.foreign or apt.architecture()))
         argv += ["--variant=extract", f'--setup-hook=cp {shlex.quote(str(status))} "$1/var/lib/dpkg/status"']
         hook, note = "extract", f"printf '%s\\n' $MMDEBSTRAP_ESSENTIAL >{shlex.quote(str(listing))}"
     inside = [f'chroot "$1" {shlex.join(command)}' for command in recipe.run]
@@ -82,10 +89,19 @@ def assemble(recipe: Recipe, folder: Path, archives: Path, log: Path, on_line: C
         # The sources name their keyring. Without others, mmdebstrap does not search them all with gpg.
         no_keyrings = ("--keyring=/dev/null", f"--keyring={lists.nothing}")
         whole = [*argv, *no_keyrings, use_lists, recipe.suite, str(tar), str(lists.sources)]
-        _command.run(whole, deadline=_DEADLINE, env=environment, log=log, on_line=on_line)
+        as_root, for_buildah = podman.as_root(whole, archives.parent)
+        _command.run(as_root, deadline=_DEADLINE, env=environment | for_buildah, log=log, on_line=on_line)
 
-    apt.with_lists(recipe.suite, archives, log, run, fresh=recipe.fresh)
+    apt.with_lists(recipe.suite, archives, log, run, fresh=recipe.fresh, foreign=recipe.foreign)
     return _describe(recipe, tar, listing, status, archives)
+
+
+def _check_machine(recipe: Recipe, cache: Path) -> None:
+    if os.geteuid() != 0:  # root runs mmdebstrap in any container
+        ability.require(cache)
+    runs_programs = recipe.variant == "minbase" or recipe.run
+    if runs_programs and (lack := ability.without_emulator(recipe.foreign)):
+        raise Missing(lack)
 
 
 def _describe(recipe: Recipe, tar: Path, listing: Path, status: Path, archives: Path) -> Root:

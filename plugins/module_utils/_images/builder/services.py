@@ -16,7 +16,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, Unreachable, wrong_at
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import read_json
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, printable
@@ -24,11 +24,13 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.ticker impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.transport import NotListening
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import ecr, names, referrers, tagging, tls
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import platforms as image_platforms
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.layout import Descriptor, Layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.push import push_layout
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Digest, Reference, check_repository
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.registry import Manifest, Registry
 from ansible_collections.slipway.platform.plugins.module_utils._images.builder import (
+    ability,
     bases,
     buildah,
     containerfile,
@@ -74,7 +76,10 @@ class Service:
 
 @dataclass(frozen=True)
 class Request:
-    """The services to build. ``bases`` are build arguments whose values are references by digest."""
+    """The services to build. ``bases`` are build arguments whose values are references by digest.
+
+    ``architecture``: that of the images; "" for this machine's.
+    """
 
     services: Sequence[Service]
     bases: Mapping[str, str]
@@ -85,6 +90,15 @@ class Request:
     check_mode: bool = False
     progress: Callable[[str], None] = print
     project: Path = Path()
+    architecture: str = ""
+
+    @property
+    def target(self) -> str:
+        return self.architecture or platforms.architecture()
+
+    @property
+    def foreign(self) -> str:
+        return self.architecture if platforms.is_foreign(self.architecture) else ""
 
 
 @dataclass(frozen=True)
@@ -93,6 +107,7 @@ class ImageSpec:
 
     ``migration``: as in ``Image``.
     ``containerfile`` is relative to the source. ``bases``: those of the request that it uses.
+    ``earlier_key``: the key from before the architecture was a part of it.
     """
 
     service: Service
@@ -101,6 +116,8 @@ class ImageSpec:
     containerfile: str
     bases: Mapping[str, str]
     migration: str = ""
+    architecture: str = platforms.AMD64
+    earlier_key: str = ""
 
     @property
     def tags(self) -> tuple[str, str]:
@@ -226,7 +243,8 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
         service.place.check(request.project)
         used_names = bases.used(service.source / service.containerfile, request.bases, service.arguments)
         used_bases = {name: request.bases[name] for name in used_names}
-        found, file = service.place.identify(service.stage, {**used_bases, **service.arguments}), service.place.file
+        given = {**_target_arguments(request), **used_bases, **service.arguments}
+        found, file = service.place.identify(service.stage, given), service.place.file
     if found.dirty:
         state = "has uncommitted changes" if found.revision else "was never committed"
         request.progress(f"image {service.name}: {service.source} {state}, so the tag is derived from its content: {found.tag}")
@@ -244,7 +262,20 @@ def _inspect(request: Request, service: Service) -> ImageSpec:
         # Use the digest only, so that the same base in another registry gives the same image.
         **{f"base {name}": _base_digest(request, name, value) for name, value in used_bases.items()},
     }
-    return ImageSpec(service, found, build_cache.key_of(inputs), file, used_bases, _migration(service, found, file))
+    key, earlier_key = _keys(inputs, request.target)
+    migration = _migration(service, found, file)
+    return ImageSpec(service, found, key, file, used_bases, migration, request.target, earlier_key)
+
+
+def _keys(inputs: Mapping[str, str], architecture: str) -> tuple[str, str]:
+    """Return the key with the architecture, and without. amd64 goes without saying, so that its digests stay."""
+    named = {} if architecture == platforms.AMD64 else {"architecture": architecture}
+    return build_cache.key_of({**inputs, **named}), build_cache.key_of(inputs)
+
+
+def _target_arguments(request: Request) -> dict[str, str]:
+    foreign = request.foreign
+    return {"TARGETARCH": foreign, "TARGETPLATFORM": f"{platforms.LINUX}/{foreign}"} if foreign else {}
 
 
 def _migration(service: Service, found: source.Source, file: str) -> str:
@@ -315,9 +346,11 @@ def _recipes(request: Request, absent: Sequence[ImageSpec]) -> list[buildah.Reci
 def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
     service, values = wanted.service, secrets.read(wanted.service.secrets)
     text = (wanted.source.path / wanted.containerfile).read_text(errors="surrogateescape")
-    arguments = {**wanted.bases, **wanted.arguments}
+    own_arguments = {**_target_arguments(request), **wanted.arguments}
+    arguments = {**wanted.bases, **own_arguments}
     file = parsing.parse(text, wanted.containerfile, arguments)
     needed = file.needed(service.stage)
+    _check_emulator(request, needed)
     pinned = buildah.needs_pinned(lacking.least(needed, file.head))
     idle = missing.check(needed, wanted.source, wanted.containerfile, arguments)
     given = containerfile.Given(
@@ -338,14 +371,33 @@ def _recipe(request: Request, wanted: ImageSpec) -> buildah.Recipe:
         wanted.containerfile,
         service.stage,
         wanted.bases,
-        wanted.arguments,
+        own_arguments,
         {},
         request.cache,
         translated,
         values,
         pinned,
         file.origin(service.stage),
+        request.foreign,
     )
+
+
+def _check_emulator(request: Request, stages: Sequence[parsing.Stage]) -> None:
+    runs_programs = any(step.word == "RUN" for stage in stages for step in stage.instructions)
+    if runs_programs and not request.check_mode and (lack := ability.without_emulator(request.foreign)):
+        raise InvalidInput(lack)
+
+
+def _check_platform(wanted: ImageSpec, layout: Layout) -> None:
+    """buildah only warns of a base for another architecture, and gives the image that one."""
+    config = layout.read_json(Descriptor.from_json(layout.manifest()["config"]).digest)
+    found, target = image_platforms.named_in(config), wanted.architecture
+    if found and not platforms.runs_on(found, target):
+        raise InvalidInput(
+            f"the image of {wanted.service.name} is for {printable(found)}, not {target}, so it was not pushed\n"
+            f"  next:  in {wanted.containerfile}, give the last FROM a base for {target}, and no --platform; "
+            "or set slipway_architecture"
+        )
 
 
 def _without_effect(wanted: ImageSpec, file: parsing.File) -> Iterator[str]:
@@ -369,11 +421,13 @@ def _build(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Image
 def _made(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Iterator[Made]:
     name, say = wanted.service.name, request.progress
     with failure.on_full_disk(recipe.name, request.cache, request.environment):
+        ability.require(request.cache)
         if recipe.pinned:
             fetch.ensure("buildah", request.cache, Ticker(say))
         with workspace(request.cache, request.environment, recipe.program) as folder:
             annotated = annotations_of(wanted)
             layout = buildah.build(recipe, folder, request.access, request.environment(), annotated, say)
+            _check_platform(wanted, layout)
             say(Passing(f"image {name}: creating the SBOM"))
             syft, created = fetch.program("syft", request.cache, Ticker(say)), buildah.timestamp(wanted.source.epoch)
             yield layout, sbom.scan(Layout(folder / "raw"), name, str(layout.root.digest), created, request.cache, syft)
@@ -381,16 +435,25 @@ def _made(request: Request, wanted: ImageSpec, recipe: buildah.Recipe) -> Iterat
 
 def _find(registry: Registry, wanted: ImageSpec) -> tuple[Manifest | None, str]:
     """Return the image with the wanted key and its tag, or None and the first free tag."""
-    free = ""
-    for tag in wanted.tags:
+    free, earlier_tags = "", [f"{wanted.source.tag}-{wanted.earlier_key[:8]}"] if wanted.earlier_key else []
+    for tag in dict.fromkeys((*wanted.tags, *earlier_tags)):
         found = registry.find(wanted.service.repository, tag)
-        if found is not None and found.annotations.get(names.INPUTS) == wanted.key:
+        if found is not None and _is_wanted(registry, found, wanted):
             return found, tag
-        if found is None and not free:
+        if found is None and not free and tag in wanted.tags:
             free = tag
     if not free:
         raise Conflict(f"the tags {' and '.join(wanted.tags)} of {wanted.service.repository} belong to other images; remove one", tags=list(wanted.tags))
     return None, free
+
+
+def _is_wanted(registry: Registry, found: Manifest, wanted: ImageSpec) -> bool:
+    """A key without an architecture may be that of any machine, so the image itself must tell."""
+    key = found.annotations.get(names.INPUTS)
+    if key != wanted.earlier_key:
+        return key == wanted.key
+    told = image_platforms.of_image(registry, wanted.service.repository, found)
+    return any(platforms.runs_on(platform, wanted.architecture) for platform in told) if told else key == wanted.key
 
 
 def _publish(request: Request, wanted: ImageSpec, made: Made, origins: Mapping[Digest, str] | None = None) -> Image:
@@ -491,4 +554,5 @@ def request_from(
         check_mode,
         progress,
         Path(params.get("project_dir") or "."),
+        params.get("architecture") or "",
     )

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -42,4 +43,5 @@ def image_order(params: dict[str, Any], check_mode: bool, progress: Progress) ->
 
 def _request(params: dict[str, Any], check_mode: bool, progress: Progress) -> services.Request:
     cache = build_cache.cache_dir()
-    return services.request_from(params, cache, lambda: podman.environment(cache), check_mode, progress)
+    environment = partial(podman.build_environment, cache, params.get("architecture") or "")
+    return services.request_from(params, cache, environment, check_mode, progress)

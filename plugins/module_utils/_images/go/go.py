@@ -15,7 +15,7 @@ import shutil
 import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 
@@ -48,6 +48,11 @@ class Toolchain:
     def go(self) -> str:
         """The path of the program. The first use may download it."""
         return self.locate()
+
+
+def for_images(toolchain: Toolchain, architecture: str) -> Toolchain:
+    """Return the toolchain that compiles for Linux on an architecture."""
+    return replace(toolchain, env={**toolchain.env, "GOOS": "linux", "GOARCH": architecture})
 
 
 def find(cache: Path) -> Toolchain:

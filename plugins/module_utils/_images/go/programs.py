@@ -8,7 +8,7 @@ import platform
 import re
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
@@ -26,11 +26,15 @@ _SYMBOL = re.compile(r"[A-Za-z0-9._~/-]+\.[A-Za-z_][A-Za-z0-9_]*")
 
 @dataclass(frozen=True)
 class Program:
-    """``name``: the file's name. ``package``: its main package, as a folder of the source (``./cmd/a``) or an import path. ``extends``: see ``go.build``."""
+    """``name``: the file's name. ``package``: its main package, as a folder of the source (``./cmd/a``) or an import path. ``extends``: see ``go.build``.
+
+    ``runs_here``: this machine needs it, too.
+    """
 
     name: str
     package: str = "."
     extends: str = ""
+    runs_here: bool = False
 
 
 @dataclass(frozen=True)
@@ -39,6 +43,7 @@ class Request:
 
     ``symbols``: string variables to set in every program that has them (``example.org/app/build.Version``). ``{version}`` in a value stands for the version
     that go.mod has of the program's module. ``modules``: modules of go.mod whose files are wanted.
+    ``foreign``: the architecture of images, if their programs would not run on this machine.
     """
 
     source: Path
@@ -46,15 +51,20 @@ class Request:
     cache: Path
     symbols: Mapping[str, str] = field(default_factory=dict)
     modules: tuple[str, ...] = ()
+    foreign: str = ""
 
 
 @dataclass(frozen=True)
 class Compiled:
-    """``path``: absolute path of the program. ``built``: whether this run compiled it, or would do so. ``seconds``: duration of that."""
+    """``path``: absolute path of the program. ``built``: whether this run compiled it, or would do so. ``seconds``: duration of that.
+
+    ``here``: the path of the same program for this machine, with ``runs_here``.
+    """
 
     path: str
     built: bool
     seconds: float
+    here: str = ""
 
 
 @dataclass(frozen=True)
@@ -99,7 +109,8 @@ def _is_package(path: str) -> bool:
 
 def plan(request: Request, toolchain: go.Toolchain) -> dict[str, dict[str, str]]:
     """Return the inputs of each program, by its name. Its key in the cache depends on nothing else."""
-    shared = {"source": go.source_digest(request.source), "go": toolchain.version, "machine": platform.machine()}
+    machine = f"linux/{request.foreign}" if request.foreign else platform.machine()
+    shared = {"source": go.source_digest(request.source), "go": toolchain.version, "machine": machine}
     shared |= {f"symbol {name}": value for name, value in request.symbols.items()}
     return {program.name: {**shared, "package": f"{program.package} {program.extends}".strip()} for program in request.programs}
 
@@ -111,7 +122,22 @@ def ensure(request: Request, check_mode: bool, progress: Progress) -> Result:
     ``CommandFailed`` with the compiler's output.
     """
     check(request)
+    result = _ensure(request, check_mode, progress)
+    needed_here = tuple(program for program in request.programs if program.runs_here)
+    native = result
+    if request.foreign and needed_here:
+        native = _ensure(replace(request, programs=needed_here, modules=(), foreign=""), check_mode, progress)
+    programs = dict(result.programs)
+    for name in (program.name for program in needed_here):
+        for_image, for_machine = result.programs[name], native.programs[name]
+        programs[name] = replace(for_image, here=for_machine.path, built=for_image.built or for_machine.built)
+    return replace(result, programs=programs)
+
+
+def _ensure(request: Request, check_mode: bool, progress: Progress) -> Result:
     toolchain = go.find(request.cache)
+    if request.foreign:
+        toolchain = go.for_images(toolchain, request.foreign)
     wanted = plan(request, toolchain)
     if check_mode:
         return Result({name: _expected(request.cache, name, inputs) for name, inputs in wanted.items()})

@@ -181,7 +181,7 @@ def _no_node(wanted: PlacementSpec, nodes: Sequence[Object]) -> Iterator[str]:
     taints = [[taint for taint in (node.get("spec") or {}).get("taints") or () if _repels(taint, wanted.tolerations)] for node in chosen]
     if not runnable:
         theirs = sorted({_platform(labels_of(node)) for node in nodes})
-        yield f"this machine builds images for {_platform(wanted.runnable)}, but the nodes are {_some(theirs)}: run Slipway on a machine like the nodes"
+        yield f"this machine builds images for {_platform(wanted.runnable)}, but the nodes are {_some(theirs)}: set slipway_architecture to theirs"
     elif not chosen:
         labels = ", ".join(f"{key}={value}" for key, value in wanted.node_selector.items())
         yield f"no node of {_platform(wanted.runnable)} has the labels {labels}: correct observability_node_selector"

@@ -132,7 +132,7 @@ def _client(params: dict[str, Any]) -> Client | None:
 def observability_cluster_info(params: dict[str, Any], check_mode: bool, progress: Progress) -> placement.Placement:
     client = _client(params)
     given = {name: params[name] for name in ("namespace", "stores", "storage_class", "own_class", "grows", "owner", "node_selector", "tolerations")}
-    wanted = placement.PlacementSpec(architecture=platforms.architecture(), **given)
+    wanted = placement.PlacementSpec(architecture=params.get("architecture") or platforms.architecture(), **given)
     return placement.place(wanted, placement.read(client, wanted) if client else None)
 
 

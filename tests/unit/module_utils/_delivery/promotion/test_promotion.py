@@ -27,6 +27,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.signing.k
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.public import pem
 from ansible_collections.slipway.platform.plugins.module_utils._images.signing.statement import Statement, Subject
 from cryptography.hazmat.primitives.asymmetric import ec
+from support import images
 from support.registry import FakeRegistry, serve
 
 pytestmark = pytest.mark.slow
@@ -173,6 +174,32 @@ def test_a_promotion_from_candidate_to_record(world: World) -> None:
     verified = audit.verify(world.ledger, "prod", world.trust, world.connect)
     assert [(line["version"], line["digest"], line["signer"], line["plan"]) for line in verified.lines] == [("v1.4.0", digest, "ci", first.hash)]
     assert verified.head == result.head
+
+
+@pytest.mark.parametrize(
+    ("built_for", "nodes", "is_denied"),
+    [
+        (["linux/arm64"], ["amd64"], True),
+        (["linux/amd64"], ["arm64"], True),
+        (["windows/amd64", "linux/arm64", "unknown/unknown"], ["amd64"], True),
+        (["linux/amd64", "linux/arm64"], ["arm64"], False),
+        (["linux/arm64"], ["amd64", "arm64"], False),
+        (["linux/arm64"], [], False),
+        (["linux/"], ["amd64"], False),
+    ],
+)
+def test_an_image_that_no_node_runs_is_denied(world: World, built_for: list[str], nodes: list[str], is_denied: bool) -> None:
+    entries = []
+    for name in built_for:
+        platform = dict(zip(("os", "architecture"), name.split("/"), strict=True))
+        config = images.blob(world.fake, "stage/hello", json.dumps(platform).encode(), images.CONFIG)
+        manifest = {"schemaVersion": 2, "mediaType": images.MANIFEST, "config": config, "layers": []}
+        digest = world.fake.add_manifest("stage/hello", manifest, "v1.4.0-rc.1")
+        entries.append(images.described(world.fake, "stage/hello", digest) | {"platform": platform})
+    if len(entries) > 1:
+        index = {"schemaVersion": 2, "mediaType": images.INDEX, "manifests": entries}
+        world.fake.add_manifest("stage/hello", index, "v1.4.0-rc.1")
+    assert ("nodes" in stopped(world.plan(architectures=nodes))) == is_denied
 
 
 def test_a_second_run_records_nothing_more(world: World) -> None:

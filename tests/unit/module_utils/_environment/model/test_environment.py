@@ -7,7 +7,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks, machine
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import checks
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import Run
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
@@ -49,21 +49,6 @@ def test_a_provider_that_does_not_exist_is_a_mistake_even_if_inventories_need_no
         "postgres_provider is aurora: write local or rds",
         "mysql_provider is rds: write local",
     ]
-
-
-@pytest.mark.parametrize(
-    ("architecture", "given", "run", "refused"),
-    [
-        ("aarch64", {"cluster_provider": "eks"}, Run(), True),
-        ("x86_64", {"cluster_provider": "eks"}, Run(), False),
-        ("aarch64", {"cluster_provider": "eks", "eks_nodes": "managed"}, Run(), False),
-        ("aarch64", {"cluster_provider": "kind"}, Run(), False),
-        ("aarch64", {"cluster_provider": "eks"}, Run(tags=["eks"]), False),
-    ],
-)
-def test_images_for_auto_mode_are_built_on_amd64(architecture: str, given: dict[str, str], run: Run, refused: bool) -> None:
-    told = [*machine.mistakes(read(**given), run, architecture)]
-    assert [each.startswith("this machine is aarch64") for each in told] == [True] * refused
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,14 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.ports import Listener
-from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import GIB, Machine, Request, check, unreadable
+from ansible_collections.slipway.platform.plugins.module_utils._environment.run.preflight import (
+    GIB,
+    Machine,
+    Request,
+    check,
+    obstacles_to_a_cluster,
+    unreadable,
+)
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.kernel import Finding
 from support.tree import CHECKOUT
 
@@ -28,6 +35,7 @@ def machine(**facts: Any) -> Machine:
         unreadable=lambda path: facts.get("unreadable", {}).get(str(path), ""),
         without_debian=lambda: facts.get("without_debian", ""),
         for_nodes=lambda: facts.get("for_nodes", ()),
+        cannot_build=lambda _architecture: facts.get("cannot_build", ""),
     )
 
 
@@ -92,6 +100,33 @@ def test_a_file_is_read_to_know_that_it_can_be(tmp_path: Path) -> None:
     assert unreadable(tmp_path) == "Is a directory"
 
 
+@pytest.mark.parametrize("builds", ["servers", "new_services", "changed_services"])
+@pytest.mark.parametrize("uid", [0, 1000])
+def test_a_machine_that_cannot_build_stops_the_runs_that_must(builds: str, uid: int) -> None:
+    request, unable = Request("prod", started("prod"), builds=builds), machine(uid=uid, cannot_build="no namespace")
+    if uid or builds == "new_services":
+        with pytest.raises(InvalidInput, match="no namespace"):
+            check(request, unable)
+    else:
+        assert check(request, unable).warnings == ["no namespace"] * (builds == "changed_services")
+    assert check(request, machine(uid=uid)).warnings == []
+
+
+@pytest.mark.parametrize(
+    ("facts", "obstacles"),
+    [
+        ({}, 0),
+        ({"for_nodes": [Finding("perhaps", certain=False)]}, 0),
+        ({"uid": 1000, "missing": {"podman"}}, 2),
+        ({"without_debian": "no apt"}, 1),
+        ({"for_nodes": [Finding("no cgroups")]}, 1),
+        ({"cannot_build": "no namespace"}, 1),
+    ],
+)
+def test_only_certain_causes_rule_a_cluster_out(facts: dict[str, Any], obstacles: int) -> None:
+    assert len(obstacles_to_a_cluster(machine(**facts))) == obstacles
+
+
 def test_all_findings_come_at_once() -> None:
     with pytest.raises(InvalidInput) as caught:
         check(Request("local", started("local"), root=True, programs={"podman": "podman"}, memory=4), machine(uid=1, missing={"podman"}, available_memory=0))
@@ -109,7 +144,7 @@ def test_who_must_become_root_first_is_not_told_of_processes_that_only_root_can_
     with pytest.raises(InvalidInput) as caught:
         check(request, machine(uid=1000, listeners={5001: Listener(0, "", ""), 8443: NGINX}))
     assert [finding.split(":")[0] for finding in caught.value.facts["findings"]] == [
-        "this user is not root, but building images and the embedded cluster's nodes requires root",
+        "this user is not root, but the embedded cluster and registry need root",
         "port 8443 (ingress_https_port) is in use by nginx (process 42)",
     ]
 

@@ -1,0 +1,81 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A run asks only for what it uses, and builds for its nodes."""
+
+from __future__ import annotations
+
+import itertools
+import platform
+from typing import Any
+
+import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, machine
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run, Switches
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
+from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
+
+REMOTE = {"cluster_provider": "existing", "registry_provider": "existing", "slipway_environment": "prod"}
+MANAGED = {"cluster_provider": "eks", "eks_nodes": "managed"}
+ARM_GROUP = {"ami_type": "BOTTLEROCKET_ARM_64"}
+
+
+def needs(given: dict[str, Any], run: Run, uid: int = 0, **results: Any) -> dict[str, Any]:
+    return machine.needs(Settings.read(given.get), Results(results), run, {"HOME": "/home/ada"}, uid)
+
+
+def test_no_role_of_a_remote_environment_needs_root_or_containers() -> None:
+    for role, uid in itertools.product(("all", *TAKES), (0, 1000)):
+        needed = needs(REMOTE, Run(tags=[role]), uid)
+        assert not needed["root"]
+        assert not needed["programs"].keys() & {"iptables", "podman", "runc"}
+        assert (needed["lock"] or "/home/ada/").startswith("/home/ada/") or uid == 0
+
+
+@pytest.mark.parametrize("embedded", [{"cluster_provider": "kind"}, {"registry_provider": "local"}])
+def test_containers_need_root(embedded: dict[str, str]) -> None:
+    needed = needs(REMOTE | embedded, Run())
+    assert (needed["root"], "podman" in needed["programs"], needed["lock"]) == (True, True, "/run/slipway/prod.lock")
+
+
+def test_only_a_job_that_runs_the_steps_of_services_needs_buildah(tmp_path) -> None:
+    (tmp_path / "Dockerfile").touch()
+    given = REMOTE | {"slipway_services": [{"source": str(tmp_path)}]}
+    assert needs(given, Run())["builds"] == "new_services"
+    assert needs(given, Run(), image={})["builds"] == "changed_services"
+    divided = ({"image_order_dir": "images"}, {"image_built_dir": "images"})
+    jobs = [Run(switches=Switches.read(variables.get, lambda _: False)) for variables in divided]
+    for run in (*jobs, Run(stage="promote")):
+        needed = needs(given, run)
+        assert (needed["builds"], "buildah" in needed["programs"]) == ("servers", False)
+
+
+@pytest.mark.parametrize(
+    ("given", "seen", "from_amd64", "from_arm64"),
+    [
+        ({"cluster_provider": "kind"}, (), "", ""),
+        ({"cluster_provider": "eks"}, (), "", "amd64"),
+        ({"cluster_provider": "eks"}, ("arm64",), "", "amd64"),
+        (MANAGED | {"eks_nodegroups": [ARM_GROUP]}, (), "arm64", ""),
+        (MANAGED | {"eks_nodegroups": [{}]}, (), "", "amd64"),
+        (MANAGED | {"eks_nodegroups": [{}, ARM_GROUP]}, (), "", ""),
+        (MANAGED | {"eks_nodegroups": [{"launch_template": "own"}]}, ("arm64",), "arm64", ""),
+        (REMOTE, (), "", ""),
+        (REMOTE, ("arm64",), "arm64", ""),
+        (REMOTE, ("amd64", "arm64"), "", ""),
+        (REMOTE | {"slipway_architecture": "arm64"}, ("amd64", "arm64"), "arm64", ""),
+    ],
+)
+def test_images_are_built_for_the_nodes(monkeypatch, given, seen, from_amd64, from_arm64) -> None:
+    environment = Environment(Settings.read(given.get), Results({}), {}, {}, seen_architectures=seen)
+    for name, foreign in (("x86_64", from_amd64), ("aarch64", from_arm64)):
+        monkeypatch.setattr(platform, "machine", lambda name=name: name)
+        assert architecture.foreign(environment) == foreign
+        assert [*architecture.mistakes(environment.settings)] == []
+
+
+@pytest.mark.parametrize("given", [{"cluster_provider": "kind"}, MANAGED | {"eks_nodegroups": [{}]}])
+def test_an_architecture_that_no_node_can_have_is_a_mistake(monkeypatch, given) -> None:
+    monkeypatch.setattr(platform, "machine", lambda: "x86_64")
+    settings = Settings.read((given | {"slipway_architecture": "arm64"}).get)
+    assert [*architecture.mistakes(settings)] == ["slipway_architecture is arm64, but the nodes are amd64: remove it"]
