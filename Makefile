@@ -78,15 +78,15 @@ bench: machine ## measure the time from source code to HTTPS response and print 
 # --- tests
 
 .PHONY: test
-test: machine ## run the quick tests: lint, unit tests, and every role once on a cluster; or named suites: ARGS="postgres"
+test: testable ## run the quick tests: lint, unit tests, and every role once on a cluster; or named suites: ARGS="postgres"
 	@python scripts/test.py $(ARGS)
 
 .PHONY: test-changed
-test-changed: machine ## run the suites nearest to your changes, for about half an hour; all that reach them: ARGS=--all; only the plan: ARGS=--list
+test-changed: testable ## run the suites nearest to your changes, for about half an hour; all that reach them: ARGS=--all; only the plan: ARGS=--list
 	@python scripts/test.py --tier=changed $(ARGS)
 
 .PHONY: test-all
-test-all: machine ## run make test and every suite, but skip those that have passed with the same files, and those of an unchanged node image; takes hours
+test-all: testable ## run make test and every suite, but skip those that have passed with the same files, and those of an unchanged node image; takes hours
 	@python scripts/test.py --tier=all $(ARGS)
 
 .PHONY: lint
@@ -198,9 +198,12 @@ lock: python ## upgrade every pinned Python package to its newest allowed versio
 clean-cache: ## remove all downloads and builds from this machine; the next run has to repeat them
 	@scripts/clean-cache
 
-.PHONY: machine python runtime
+.PHONY: machine testable python runtime
 machine:
 	@scripts/bootstrap
+
+testable:
+	@scripts/bootstrap testable
 
 python:
 	@scripts/bootstrap python

@@ -18,11 +18,12 @@ import signal
 import sys
 import time
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
 
-from tiers import changes, costs, process, schedule, suites
+from tiers import changes, costs, machine, process, schedule, suites
 from tiers.schedule import Outcome
 from tiers.selection import Selection
 from tiers.suites import CHECKOUT, Suite
@@ -41,6 +42,7 @@ def options() -> argparse.ArgumentParser:
     parser.add_argument("--within", type=int, metavar="SECONDS", help="after the quick tier, fill this time with steps and suites, as CI does")
     parser.add_argument("--all", action="store_true", help=f"let test-changed exceed {schedule.BUDGET} processor s")
     parser.add_argument("--again", action="store_true", help="also run the suites that have passed with the same files")
+    parser.add_argument("--no-skip", action="store_true", help="fail if no cluster can start, as CI does")
     parser.add_argument("--list", action="store_true", help="show the plan and run nothing")
     parser.add_argument("--write-costs", action="store_true", help="write the cost of each suite's last pass to the table, and run nothing")
     return parser
@@ -79,6 +81,20 @@ def within_budget(due: Sequence[Suite]) -> tuple[list[Suite], list[Outcome]]:
     return taken, [Outcome(suite, left_out=reason(suite)) for suite in due if suite not in taken]
 
 
+def possible(due: Sequence[Suite], may_skip: bool) -> tuple[list[Suite], list[Outcome]]:
+    """Return the suites that this machine can run, and the outcomes of the others. Say at once what it lacks."""
+    with_cluster = [suite for suite in due if suite.needs_cluster]
+    obstacles = machine.obstacles_to_clusters() if with_cluster else []
+    if not obstacles:
+        return list(due), []
+    names = ", ".join(suite.name for suite in with_cluster)
+    print("No cluster can start on this machine:", *(f"- {obstacle}" for obstacle in obstacles), sep="\n")
+    print(f"So these suites {'are skipped' if may_skip else 'count as failed'}: {names}\n", flush=True)
+    reason = f"no cluster can start: {obstacles[0]}"
+    outcome = partial(Outcome, left_out=reason, skipped=True) if may_skip else partial(Outcome, failed=[reason])
+    return [suite for suite in due if not suite.needs_cluster], [outcome(suite) for suite in with_cluster]
+
+
 def show_plan(planned: Sequence[Suite]) -> None:
     cold = schedule.costs(planned)
     total, fresh = sum(cold.values()), sum(suite.fresh for suite in planned)
@@ -101,7 +117,9 @@ def row(name: str, outcomes: Sequence[Outcome]) -> str:
 
 
 def line(outcome: Outcome) -> str:
-    return f"{outcome.suite.name:20} left out: {outcome.left_out}" if outcome.left_out else row(outcome.suite.name, [outcome])
+    if not outcome.left_out:
+        return row(outcome.suite.name, [outcome])
+    return f"{outcome.suite.name:20} {'skipped' if outcome.skipped else 'left out'}: {outcome.left_out}"
 
 
 def summarize(outcomes: Sequence[Outcome]) -> int:
@@ -110,8 +128,11 @@ def summarize(outcomes: Sequence[Outcome]) -> int:
     for outcome in outcomes:
         print(line(outcome), *(f"    {each}" for each in outcome.failed), *(f"        {each}" for each in outcome.reasons), sep="\n")
     failed = sum(len(outcome.failed) for outcome in outcomes)
-    print(row("total", outcomes), f"{sum(outcome.passed for outcome in outcomes)} passed, {failed} failed", sep="\n", flush=True)
-    return 1 if failed else 0
+    passed, skipped = sum(outcome.passed for outcome in outcomes), sum(outcome.skipped for outcome in outcomes)
+    verdict = f"{passed} passed, {failed} failed" + (f", {skipped} skipped for lack of a cluster" if skipped else "")
+    print(row("total", outcomes), verdict, sep="\n", flush=True)
+    has_tested_nothing = skipped and not passed
+    return 1 if failed or has_tested_nothing else 0
 
 
 def write_costs() -> int:
@@ -135,6 +156,8 @@ def main(given: argparse.Namespace) -> int:
     resumes = given.tier != "quick" and not given.names and not given.again
     due = [suite for suite in chosen if not (resumes and record.has_passed(suite))]
     left_out += [Outcome(suite, left_out="it has passed with the same files; --again runs it") for suite in chosen if suite not in due]
+    due, impossible = possible(due, may_skip=not given.no_skip)
+    left_out += impossible
     if given.tier == "changed" and not (given.names or given.all) and given.within is None:
         due, others = within_budget(due)
         left_out += others

@@ -4,6 +4,7 @@
 #   command    a shell command; cleanup removes its cluster after a failure or a stop
 #   scenario   every check of a molecule scenario; scenarios with the same env share a cluster, unless they have the key alone
 #   slow       the unit tests with the mark slow in these files and folders
+# A row with a scenario, a cleanup or the key needs_cluster is skipped on a machine that can start no cluster.
 # A change selects a row if it touches a file that the row reaches. scripts/tiers/graph.py follows the code from the scenario, the slow tests, or the paths
 # in the command and its make target. These keys name more files and folders; * also matches slashes:
 #   runs       are followed, too
@@ -349,6 +350,7 @@ suites:
     fresh: 1200 # compiles Kubernetes
   pipeline:
     command: make pipeline-test
+    needs_cluster: true
     runs: [examples/project]
     cost: 1011 # measured
     fresh: 100

@@ -33,6 +33,7 @@ class Machine:
 @dataclass(frozen=True)
 class Outcome:
     """``reasons``: why tests failed, or else why some were skipped. ``left_out``: why a suite has no result.
+    ``skipped``: the machine is that reason.
 
     ``costs``: what a pass has measured, by the names of rows and steps.
     """
@@ -45,6 +46,7 @@ class Outcome:
     seconds: float = 0.0
     busy: float = 0.0
     costs: Mapping[str, float] = field(default_factory=dict)
+    skipped: bool = False
 
 
 @dataclass(frozen=True)

@@ -17,6 +17,7 @@ TABLE = "tests/suites.yml"
 # A file stays with a single worker, so that its fixtures are made once.
 _SLOW_TESTS = "pytest -q --numprocesses=auto --dist=loadfile -m slow"
 _KEYS = {"command", "scenario", "slow", "cost", "fresh", "runs", "reads", "only", "env", "cleanup", "cluster", "alone", "steps", "always"}
+_KEYS |= {"needs_cluster"}
 
 
 @dataclass(frozen=True)
@@ -44,6 +45,7 @@ class Suite:
     of: str = ""
     last: bool = True
     leaves: int = 0
+    needs_cluster: bool = False
 
     @property
     def whole_cost(self) -> int:
@@ -121,6 +123,7 @@ def _suite(name: str, row: Mapping[str, Any], document: Mapping[str, Any], makef
     only = tuple(row.get("only", ()))
     reads = (*row.get("reads", ()), *(only or document.get("shared", ())))
     suite = Suite(name, command, row["cost"], row.get("fresh", 0), runs, reads, only, row.get("env", {}), cleanup, cluster, row.get("alone", False))
+    suite = replace(suite, needs_cluster=row.get("needs_cluster", bool(cleanup)))
     return _with_steps(suite, row) if row.keys() & {"steps", "always"} else suite
 
 

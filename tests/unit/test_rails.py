@@ -130,7 +130,7 @@ def test_the_built_collection_has_only_what_an_installed_one_needs(tmp_path: Pat
 
 def test_help_lists_every_target() -> None:
     text = (CHECKOUT / "Makefile").read_text()
-    targets = set(re.findall(r"^\.PHONY: (.+)$", text, re.MULTILINE)) - {"machine python runtime"}
+    targets = set(re.findall(r"^\.PHONY: (.+)$", text, re.MULTILINE)) - {"machine testable python runtime"}
     shown = subprocess.run(["make", "--no-print-directory", "help"], cwd=CHECKOUT, capture_output=True, text=True, check=True, timeout=20).stdout
     assert {line.split()[1] for line in shown.splitlines()} == targets
 
@@ -278,6 +278,14 @@ def test_another_system_hears_all_that_it_lacks_before_anything_is_installed(tmp
     assert ("needs Linux with apt" in done.stderr) == (not programs)
     assert not (tmp_path / "apt").exists()
     assert not (tmp_path / "cache").exists()
+
+
+@pytest.mark.parametrize(("system", "uid"), [("fedora 43", 0), ("debian 12", 1000)])
+def test_the_tests_go_on_where_no_package_can_be_installed(tmp_path: Path, system: str, uid: int) -> None:
+    programs = WORKING | dpkg("apt") | {"git": "exit 0"}
+    done = bootstrap(tmp_path, "testable", programs=programs, system=system, uid=uid, SLIPWAY_PYTHON="python3")
+    assert (done.returncode, " podman " in done.stderr, (tmp_path / "apt").exists()) == (0, True, False), done.stderr
+    assert (tmp_path / "checkout/.venv").exists()
 
 
 def test_another_system_that_lacks_nothing_is_accepted(tmp_path: Path) -> None:

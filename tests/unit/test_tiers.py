@@ -366,6 +366,30 @@ def test_repeated_calls_of_test_changed_go_on_and_name_what_they_do_not_run(tmp_
     assert [call() for _ in range(3)] == [(["a", "b"], ["c", "long"]), (["c"], ["long"]), ([], ["long"])]
 
 
+@pytest.mark.parametrize(
+    ("words", "ran", "status", "verdict"),
+    [
+        ([], ["unit"], 0, "1 passed, 0 failed, 2 skipped for lack of a cluster"),
+        (["--no-skip"], ["unit"], 1, "1 passed, 2 failed"),
+        (["role"], [], 1, "0 passed, 0 failed, 1 skipped for lack of a cluster"),
+    ],
+)
+def test_a_machine_without_a_cluster_hears_so_first(tmp_path, monkeypatch, capsys, words, ran, status, verdict):
+    script, commands = runpy.run_path(str(suites.CHECKOUT / "scripts/test.py")), []
+    rows = {"unit": {"command": "unit"}, "role": {"scenario": "role"}, "own": {"command": "own", "cleanup": "remove"}}
+    table = {"cluster": 1, "quick": {name: row | {"cost": 1} for name, row in rows.items()}, "suites": {}}
+    monkeypatch.setattr(suites, "load", lambda: suites.parse(table))
+    monkeypatch.setattr(changes, "contents", lambda _: ({}, {}))
+    monkeypatch.setattr(process, "run", lambda command, *_: commands.append(command) or (0, ""))
+    monkeypatch.setattr(script["machine"], "obstacles_to_clusters", lambda: ["this user is not root"])
+    monkeypatch.setitem(script["main"].__globals__, "STATE", tmp_path)
+    monkeypatch.setitem(script["main"].__globals__, "CHECKOUT", tmp_path)
+    assert (script["main"](script["options"]().parse_args(words)), commands) == (status, ran)
+    first, cause, *summary, last = capsys.readouterr().out.splitlines()
+    assert (first, cause, last) == ("No cluster can start on this machine:", "- this user is not root", verdict)
+    assert any("no cluster can start: this user is not root" in line for line in summary)
+
+
 def test_each_kind_of_cluster_is_created_once():
     for chance in map(random.Random, SEEDS):
         given, commands = document(chance), []
