@@ -149,6 +149,7 @@ suites:
       - tests/unit/module_utils/_delivery/answers
       - tests/unit/module_utils/_delivery/gitops
       - tests/unit/module_utils/_delivery/release
+      - tests/unit/module_utils/_delivery/trial
       - tests/unit/module_utils/_delivery/rollout
       - tests/unit/module_utils/_delivery/score
       - tests/unit/module_utils/_infra/external_dns
