@@ -85,9 +85,12 @@ def _counted(done: int, wanted: int, reason: str) -> Verdict:
 def _deployment(live: Object) -> Verdict:
     status, wanted = live.get("status") or {}, live["spec"].get("replicas", 1)
     progressing = condition(live, "Progressing")
-    if progressing.get("status") == "False" and progressing.get("reason") == "ProgressDeadlineExceeded":
-        return Verdict("failed", _text(progressing))
     updated, ready = status.get("updatedReplicas", 0), status.get("readyReplicas", 0)
+    has_timed_out = progressing.get("status") == "False" and progressing.get("reason") == "ProgressDeadlineExceeded"
+    # Recreate first waits for the old pods to end. Until then, the condition is that of the old version.
+    is_replacing = (live["spec"].get("strategy") or {}).get("type") == "Recreate" and not updated
+    if has_timed_out and not is_replacing:
+        return Verdict("failed", _text(progressing))
     if updated < wanted:
         return _counted(min(updated, ready), wanted, "replicas of the new version")
     if status.get("replicas", 0) > updated:

@@ -59,6 +59,17 @@
     status:
       observedGeneration: 2
       conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded, message: ReplicaSet d-1 has timed out progressing.}]
+- name: a deployment that still replaces the pods of a version past its deadline
+  state: waiting
+  reason: replicas of the new version
+  object:
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata: {name: d, generation: 3}
+    spec: {replicas: 1, strategy: {type: Recreate}}
+    status:
+      observedGeneration: 3
+      conditions: [{type: Progressing, status: "False", reason: ProgressDeadlineExceeded, message: ReplicaSet d-1 has timed out progressing.}]
 - name: a stateful set that rolled out
   state: ready
   object:
