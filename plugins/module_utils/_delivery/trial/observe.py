@@ -22,7 +22,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.judge import Answer
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.resource_types import TYPES
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial import database, image, report, serving, writes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial import database, env_file, image, report, serving, writes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.sight import Fault, Folder, HostReplies, Sight
 
 Fact = TypeVar("Fact")
@@ -56,7 +56,8 @@ class Trial:
         sight = self._with_requests(self._sight(pod, container or pod["spec"]["containers"][0]["name"], True))
         by_service: dict[str, list[Fault]] = defaultdict(list, {service: report.faults(sight, cause)})
         for other, ended in self._attempt(service, "other pods", partial(self._ended_beside, pod)) or ():
-            by_service[parts.service_of(other)] += report.faults(self._sight(other, ended, False))
+            beside = self._sight(other, ended, False)
+            by_service[parts.service_of(other)] += report.faults(beside) or [report.unexplained(beside)]
         return [line for own, faults in by_service.items() for line in self._lines(own, faults)]
 
     def of_answer(self, service: str, answer: Answer) -> list[str]:
@@ -100,7 +101,8 @@ class Trial:
         if sight.resource_of("postgres"):
             sent_plain_text = self._attempt(service, "the log of PostgreSQL", partial(self._sent_plain_text, pod))
             sight = replace(sight, sent_plain_text=sent_plain_text)
-        if self.tools and (paths := writes.refused(sight.log)):
+        paths = [*writes.refused(sight.log), *([env_file.WORKDIR] if env_file.is_missed(sight.log) else [])]
+        if self.tools and paths:
             folders = self._attempt(service, "the folders of its image", partial(self._folders, sight, paths))
             sight = replace(sight, folders=folders or {})
         return sight

@@ -9,8 +9,10 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial import calls, database, memory, serving, writes
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial import calls, database, env_file, memory, serving, writes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.sight import Fault, Fix, Sight
+
+_QUOTED = 300
 
 
 def faults(sight: Sight, cause: str = "") -> list[Fault]:
@@ -22,7 +24,14 @@ def faults(sight: Sight, cause: str = "") -> list[Fault]:
         *database.faults(sight),
         *calls.faults(sight),
         *writes.faults(sight),
+        *env_file.faults(sight),
     ]
+
+
+def unexplained(sight: Sight) -> Fault:
+    """Name a container that has ended beside the blamed one, for no known cause."""
+    last_words = f"Its last log line is: {sight.log[-1][:_QUOTED]}" if sight.log else "Its log is empty"
+    return Fault(f"the container {sight.container} of {sight.pod['metadata']['name']} has ended, too", [Fix(last_words)])
 
 
 def lines(service: str, own_faults: Sequence[Fault], unseen: Sequence[str] = ()) -> list[str]:

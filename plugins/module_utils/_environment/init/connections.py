@@ -219,13 +219,14 @@ def _by_value(draft: Draft, name: str, value: str) -> str:
 def complete(draft: Draft, given: Mapping[str, str]) -> None:
     """Add the variables that the source reads and no file sets: their defaults do not fit a resource."""
     families = _families(draft, given)
+    taken = {*given, *(name.removesuffix("_FILE") for name in given)}  # programs refuse a value beside its file
     for server in filter(draft.uses, draft.project.servers):
         by_address = _has(draft, server, "uri")
         wanted = _spring(draft, server) if draft.source.needs("spring-boot|springframework.boot") else {}
         for prefix in [prefix for prefix, each in families.items() if each is server and prefix]:
             names = [] if by_address or wanted else sorted(draft.source.reads)
             wanted_here = {name: _value(draft, server, role(name, prefix)) for name in names if name.startswith(prefix)}
-            draft.variables |= {name: text for name, text in wanted_here.items() if text and name not in given}
+            draft.variables |= {name: text for name, text in wanted_here.items() if text and name not in taken}
         draft.variables |= {name: text for name, text in wanted.items() if name not in {*given, *draft.variables}}
         _finish(draft, server, given)
         _help_drivers(draft, server)

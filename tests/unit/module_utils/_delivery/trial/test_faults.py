@@ -154,6 +154,7 @@ FAULTS = [
     ({"log": NO_TLS, "variables": {"PGSSLMODE": "verify-full"}}, "accepts only TLS", "remove `sslmode=disable`"),
     ({"log": "Error: self-signed certificate in certificate chain"}, "does not trust", "/bindings/db/ca.crt"),
     ({"log": 'error: relation "posts" does not exist'}, "lacks a table", "migrate:"),
+    ({"log": "error: failed to load the env file", "folders": {".": Folder("/app", 0, 0, True)}}, "a file .env", "/app/.env"),
     ({"cause": "OOMKilled"}, "more memory than its limit of 256Mi", "memory: 1024Mi"),
     ({"log": "java.lang.OutOfMemoryError: Java heap space"}, "more memory", "memory: 1024Mi"),
     ({"log": "PermissionError: [Errno 13] Permission denied: '//.cache'"}, "write to /.cache", "HOME: /tmp"),

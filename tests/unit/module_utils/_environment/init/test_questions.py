@@ -259,6 +259,14 @@ def test_django_without_default_settings_gets_those_for_production(tmp_path):
     assert "has no default" in app.said
 
 
+def test_a_password_in_a_file_gets_no_variable_beside_it(tmp_path):
+    web = WEB | {"environment": {"DB_HOST": "db", "DB_PASSWORD_FILE": "/run/secrets/pw"}, "secrets": ["pw"]}
+    files = compose(web=web, db={"image": "postgres"}) | {"a.py": 'os.getenv("DB_PASSWORD"), os.getenv("DB_USER")'}
+    files["compose.yaml"]["secrets"] = {"pw": {"file": "pw"}}
+    variables = init(tmp_path, files).score()["containers"]["web"]["variables"]
+    assert ("DB_USER" in variables, "DB_PASSWORD" in variables) == (True, False)
+
+
 def test_a_terminal_asks_and_writes_the_answers(tmp_path):
     files = compose(api=WEB | {"command": "api"}) | {"a.js": 'process.env.A_SECRET || "b"', "s.py": "DEBUG = True"}
     app = Application.of(tmp_path, {"Dockerfile": DOCKERFILE} | files)

@@ -1,0 +1,26 @@
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tell whether a program insists on a file .env, which images leave out. Pure functions."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.sight import Fault, Fix, Sight
+
+WORKDIR = "."
+_FILE = re.compile(r"(?i)(?<!\w)\.env(?![\w.])|\benv file")
+_ABSENT = re.compile(r"(?i)no such file|ENOENT|(?:failed|error|unable|could ?n[o']t).{0,12}(?:load|read|open|find)")
+
+
+def is_missed(log: Sequence[str]) -> bool:
+    """Only the last lines count: many programs mention the file, and go on without it."""
+    return any(_FILE.search(line) and _ABSENT.search(line) for line in log[-3:])
+
+
+def faults(sight: Sight) -> Iterator[Fault]:
+    if is_missed(sight.log):
+        workdir = sight.folders[WORKDIR].path.rstrip("/") if WORKDIR in sight.folders else "<WORKDIR>"
+        empty_file = sight.in_container(files={f"{workdir}/.env": {"content": "# The variables have all settings."}})
+        yield Fault("the program needs a file .env", [Fix("To give it an empty one", empty_file)])
