@@ -222,7 +222,7 @@ def test_the_setting(value, enabled, mistake):
 STARTERS = {
     "_delivery/score": "in the release",
     "_delivery/rollout": "copies of the release's pods",
-    "_ui/cli": "the release's image, and the helper postgres",
+    **dict.fromkeys(("_ui/cli", "_delivery/trial"), "the release's image, and the helper postgres"),
     "_operations/backup/files": "the helper backup",
     "_operations/sleep": "admission.NOTHING",
     **dict.fromkeys(("_clients/k8s", "_delivery/release"), "copies of the release's pods, and dry runs"),
