@@ -27,7 +27,7 @@ TOP_LEVEL = "it is a variable of its own: write it at the top level, without ind
 _TRUTH = dict.fromkeys(("y", "yes", "on", "1", "true", "t"), True) | dict.fromkeys(("n", "no", "off", "0", "false", "f"), False)
 _NUMBER = re.compile(r"\s*[-+]?[0-9]{1,20}(\.[0-9]+)?\s*")
 _TIMES = {"slipway_sleep.awake.from", "slipway_sleep.awake.to"}
-_OF_OTHER_PROGRAMS = {"values", "configuration", "merge"}
+_OF_OTHER_PROGRAMS = {"values", "configuration", "metadata", "spec"}
 """Mappings in which any key is plausible."""
 
 

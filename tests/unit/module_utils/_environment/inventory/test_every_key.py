@@ -103,6 +103,8 @@ def move_up(variables: dict[str, Any], path: KeyPath) -> KeyPath | None:
     above = path[:-3] if path[1:] and isinstance(path[-2], int) else path[:-2]
     if not path[1:] or path[-1] in at(variables, above):  # the other level has a key of the same name
         return None
+    if not above and path[-1] == "aws_region":  # it is a valid variable there
+        return None
     at(variables, above)[path[-1]] = at(variables, path[:-1]).pop(path[-1])
     return (*above, path[-1])
 
