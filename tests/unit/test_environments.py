@@ -107,6 +107,7 @@ def in_account(environment: Environment) -> Things:
     tags = environment.of("slipway.registry_tags")
     found: Things = {("repository", each["name"]): (each, tags) for each in environment.role("registry", "__registry_repositories")}
     eks = {key: value for key, value in environment.inputs("eks").items() if key not in ("eks_kubeconfig", "eks_result")}
+    found["roles of pods", eks.pop("eks_pod_roles")["namespace"]] = name
     found["cluster", eks["eks_name"]] = eks
     postgres = environment.of("slipway.rds_name")
     found |= {(kind, f"{postgres}{rest}"): name for kind, rest in (("instance", ""), ("security group", "-database"), ("key", "-database"))}
