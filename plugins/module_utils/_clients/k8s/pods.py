@@ -115,7 +115,7 @@ def ended_with_its_node(end: Mapping[str, Any]) -> bool:
 
 def killed_for_memory(pod: Object, container: str) -> bool:
     statuses = [status for status in container_statuses(pod) if status["name"] == container]
-    return any(_last_end(status).get("reason") == OUT_OF_MEMORY for status in statuses)
+    return any(last_end(status).get("reason") == OUT_OF_MEMORY for status in statuses)
 
 
 def _scheduling(pod: Object, snapshot: PodSnapshot) -> Iterator[Finding]:
@@ -163,7 +163,7 @@ def _container_findings(pod: Object, status: Object, spec: Object, label: str, s
     if reason in WAITING_CAUSES:
         cause = first_match([UNREAD_CONFIGURATION], message) or WAITING_CAUSES[reason]
         return [_of(pod, cause.reason, f"{label}{cause.text(message)}", cause.next_step, cause.grace, container=name, event=latest(events, "Failed"))]
-    end = _last_end(status)
+    end = last_end(status)
     shut_down = end.get("reason") in ("Error", "Completed") and "" < (end.get("finishedAt") or "") <= snapshot.restarted_at(pod)
     with_node = shut_down or ended_with_its_node(end)
     exits = [] if with_node else [*_exits(pod, status, label, events, reason == "CrashLoopBackOff")]
@@ -190,12 +190,12 @@ def _secret_unread(of_pod: Sequence[Object], of_container: Sequence[Object]) -> 
     return unread >= max(1, sum(e.get("count") or 1 for e in of_container if e.get("message", "").startswith(_FAILED_PULL)))
 
 
-def _last_end(status: Object) -> Object:
+def last_end(status: Object) -> Object:
     return (status.get("state") or {}).get("terminated") or (status.get("lastState") or {}).get("terminated") or {}
 
 
 def _exits(pod: Object, status: Object, label: str, events: Sequence[Object], backing_off: bool) -> Iterator[Finding]:
-    last = _last_end(status)
+    last = last_end(status)
     again = pod["spec"].get("restartPolicy", "Always") != "Never"
     killed = next((e for e in reversed(events) if e.get("reason") == "Killing" and "failed" in e.get("message", "")), None)
     if not last or (last.get("exitCode") == 0 and not (again and (backing_off or killed))):
@@ -218,7 +218,7 @@ def _exit_cause(
     grace: float | None,
 ) -> Cause:
     """Tell why a container has ended ``count`` times. ``killed``: the event of a probe that has ended it."""
-    last = _last_end(status)
+    last = last_end(status)
     if last.get("reason") == "OOMKilled" or (last.get("exitCode") == _KILLED and not killed):
         # A busy node may miss the kernel's notice and report only the SIGKILL, which has no other sender here.
         sure = "because" if last.get("reason") == "OOMKilled" else "with SIGKILL, most likely because"

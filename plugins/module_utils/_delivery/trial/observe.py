@@ -14,6 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import forward, labels, parts
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import DEPLOYMENT, POD, REPLICA_SET, SECRET, SERVICE, Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pod_snapshot import PodSnapshot
+from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.pods import last_end
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.service import Cluster
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.tools import Tools
@@ -27,8 +28,8 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.s
 
 Fact = TypeVar("Fact")
 
-_OF_SERVICES = ("service", labels.NEXT, "migration", "process", "cron")
-_SERVING = ("service", labels.NEXT)
+_SERVING = labels.COMPONENTS[labels.WEB]
+_OF_SERVICES = (*_SERVING, "migration", "process", "cron")
 _POSTGRES = labels.matching({labels.NAME: "postgres", labels.COMPONENT: "database"})
 _LOG_LINES, _LINE_LENGTH = 500, 1000
 _MOST_OTHERS = 5
@@ -212,8 +213,7 @@ def _runs(sight: Sight) -> bool:
 
 def _has_ended(pod: Object, container: str, by_itself: bool = False) -> bool:
     """``by_itself``: not by a signal, as after a failed probe."""
-    status = _status(pod, container)
-    end = (status.get("state") or {}).get("terminated") or (status.get("lastState") or {}).get("terminated") or {}
+    end = last_end(_status(pod, container))
     return 0 < end.get("exitCode", 0) < _FIRST_SIGNAL if by_itself else bool(end)
 
 

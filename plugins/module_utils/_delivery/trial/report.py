@@ -36,11 +36,13 @@ def unexplained(sight: Sight) -> Fault:
 
 def lines(service: str, own_faults: Sequence[Fault], unseen: Sequence[str] = ()) -> list[str]:
     """``unseen``: the facts that could not be observed, each with its reason. Pods may share a fault."""
-    by_cause = {fault.cause: fault for fault in reversed(own_faults)}
+    by_cause: dict[str, Fault] = {}
+    for fault in own_faults:
+        by_cause.setdefault(fault.cause, fault)
     said = []
-    for cause in dict.fromkeys(fault.cause for fault in own_faults):
-        said.append(f"  found in {service}: {cause}.")
-        said += [line for fix in by_cause[cause].fixes for line in _of_fix(fix)]
+    for fault in by_cause.values():
+        said.append(f"  found in {service}: {fault.cause}.")
+        said += [line for fix in fault.fixes for line in _of_fix(fix)]
     said += [f"  not observed in {service}: {gap}" for gap in dict.fromkeys(unseen)]
     return list(map(printable, said))
 

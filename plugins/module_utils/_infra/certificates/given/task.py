@@ -79,7 +79,9 @@ def _doubts(given: pair.Pair, ca_file: str | None) -> Iterator[str]:
     except ValueError:
         raise InvalidInput(f"{_WHERE}.ca_file: {ca_file} must contain certificates in PEM") from None
     sent = (given.leaf, *given.chain)
-    if not any(own == root or own.issuer == root.subject for own in sent for root in trusted):
+    trusted_names = {root.subject for root in trusted}
+    reaches_ca = any(certificate in trusted or certificate.issuer in trusted_names for certificate in sent)
+    if not reaches_ca:
         advice = "append the intermediate certificates to certificate_file, or name the right CA"
         yield f"{_WHERE}: the certificate's chain does not reach ca_file, so clients will refuse it: {advice}"
 

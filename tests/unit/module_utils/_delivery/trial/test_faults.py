@@ -18,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.listeners import Listener, Sockets
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.requests import Request
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import validate
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import merged
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial import image, report, serving
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.trial.sight import Folder, HostReplies, Sight
 from support import score
@@ -42,12 +43,6 @@ def said(sight, log="", cause="", **facts):
 
 def blocks(text):
     return [yaml.safe_load(textwrap.dedent(block)) for block in re.findall(r"score.yaml:\n((?: {6}.*\n?)+)", text)]
-
-
-def merged(base, more):
-    if not (isinstance(base, dict) and isinstance(more, dict)):
-        return more
-    return base | {key: merged(base.get(key), value) for key, value in more.items()}
 
 
 def sockets(*listening, connecting=()):
