@@ -33,7 +33,9 @@ _NONE = Answer("No, the program does that work itself, or has none")
 
 def ask(drafts: Sequence[Draft]) -> None:
     """Any process of the application, and any service without a port, may be the worker."""
-    if any("processes" in draft.ours or (not draft.listens and len(drafts) > 1) for draft in drafts):
+    has_process = any("processes" in draft.ours for draft in drafts)
+    has_service_without_port = len(drafts) > 1 and any(not draft.listens for draft in drafts)
+    if has_process or has_service_without_port:
         return
     for draft in drafts:
         entry, arguments = commands.started(draft)

@@ -176,7 +176,9 @@ class Run:
         is_embedded = settings.registry_provider == "local" or settings.cluster_provider == "kind"
         mounts = "backup" in self.roles and bool(settings.slipway_backups) and self.stage != "deploy"
         on_nodes = settings.runs_cluster and ("kind" in self.roles or self.row.on_nodes)
-        return (is_embedded and self.builds) or on_nodes or (settings.cluster_provider == "kind" and mounts)
+        builds_for_them = is_embedded and self.builds
+        mounts_into_nodes = settings.cluster_provider == "kind" and mounts
+        return builds_for_them or on_nodes or mounts_into_nodes
 
     def lacks_state(self, settings: Settings) -> bool:
         """Whether this is a run of site.yml by a user who may not read the state, as after a run of root."""

@@ -46,13 +46,14 @@ def converge(
         return replace(result, seconds=round(clock() - started, 1))
     stands = request.state == "present" and not decided.create
     wrong = _foreseen(request, engine) if engine is not None and stands else ()
-    return _result(request, seen, decided, wrong, [], clock() - started, kept_network=False)
+    result = _result(request, seen, decided, wrong, [])
+    return replace(result, seconds=round(clock() - started, 1))
 
 
 def _apply(request: Request, seen: Observed, decided: Plan, work: Work) -> Result:
     kept_network = work.apply(decided)
     if request.state != "present":
-        return _result(request, seen, decided, (), [], 0.0, kept_network)
+        return _result(request, seen, decided, wrong=(), items=[], kept_network=kept_network)
     wrong = work.mend(new=decided.create)
     if decided.upgrade:
         work.upgrade()
@@ -60,7 +61,8 @@ def _apply(request: Request, seen: Observed, decided: Plan, work: Work) -> Resul
     items = work.wait()
     policies = work.policies(started=decided.create or bool(decided.start))
     work.finish()
-    result = _result(request, seen, decided, () if decided.create else wrong, items, 0.0, kept_network)
+    mended = () if decided.create else wrong
+    result = _result(request, seen, decided, mended, items, kept_network)
     return replace(result, network_policy=policies.state, refused=list(policies.refused))
 
 
@@ -86,7 +88,7 @@ def _try_image(request: Request, seen: Observed, decided: Plan, work: Work) -> R
 def _given_up(request: Request, seen: Observed, cause: str) -> Result:
     cluster = request.cluster
     said = f"the new cluster {cluster.name} did not come up with {cluster.image}, so it gets another image: {cause}"
-    unchanged = _result(request, seen, Plan(), (), [], 0.0, kept_network=False)
+    unchanged = _result(request, seen, Plan(), wrong=(), items=[])
     return replace(unchanged, after=unchanged.before, image_failed=True, warnings=[said])
 
 
@@ -96,7 +98,7 @@ def _by_the_record(request: Request) -> Result:
     if seen.record is not None:
         seen = replace(seen, nodes=dict.fromkeys(request.cluster.node_names, "running"), network=True)
     decided = plan(request, seen)
-    result = _result(request, seen, decided, wrong=(), items=[], seconds=0.0, kept_network=False)
+    result = _result(request, seen, decided, wrong=(), items=[])
     basis = "the record of the last run" if seen.record is not None else "the lack of a record of an earlier run"
     unknown = f"only root can see the nodes of {request.cluster.name}, so their state is unknown"
     return replace(result, warnings=[f"{unknown}: the plan follows from {basis}"])
@@ -117,7 +119,7 @@ def _foreseen(request: Request, engine: Engine) -> tuple[str, ...]:
         return ("known when the API answers",)
 
 
-def _result(request: Request, seen: Observed, decided: Plan, wrong: tuple[str, ...], items: list[dict[str, Any]], seconds: float, kept_network: bool) -> Result:
+def _result(request: Request, seen: Observed, decided: Plan, wrong: tuple[str, ...], items: list[dict[str, Any]], kept_network: bool = False) -> Result:
     cluster = request.cluster
     before = _state(dict(seen.nodes), seen.record is not None, seen.network, {k: digest(v) for k, v in seen.files.items()}, seen.link, not decided.export)
     before["flaws"] = [*_outdated(request, seen, decided), *wrong]
@@ -138,7 +140,7 @@ def _result(request: Request, seen: Observed, decided: Plan, wrong: tuple[str, .
         storage_class=volumes.CLASS,
         volumes_dir=str(cluster.volumes),
         actions=[*_names(decided), *(f"mend: {flaw}" for flaw in wrong)],
-        seconds=round(seconds, 1),
+        seconds=0.0,
         before=before,
         after=after,
     )
