@@ -485,10 +485,20 @@ create() {
         [ -n "$(state)" ] || fail "$engine_command could not create the toolbox" # or another command was quicker
 }
 
+# A mount follows a folder that is renamed. So only the inode tells that its path has another folder by now.
+print_inodes() {
+    while IFS= read -r folder; do
+        # shellcheck disable=SC2012  # the options of stat and find differ between systems
+        (cd "$folder" && ls -di .) | awk '{ print $1 }'
+    done <<FOLDERS
+$shared
+FOLDERS
+}
+
 ensure_running() {
     version=$(cd "$source_folder" && echo "${SLIPWAY_TOOLBOX_BASE:-}" | cat - Containerfile ./*.py | checksum)
     image=$name:$version
-    options=$(with_options printf '%s\n' | checksum)
+    options=$({ with_options printf '%s\n' && print_inodes; } | checksum)
     present=$(state)
     [ "$present" != "true $options" ] || return 0
     need_engine

@@ -15,8 +15,8 @@ from support.tree import CHECKOUT
 
 SOURCE = CHECKOUT / ".devcontainer/toolbox"
 HOST_PROGRAMS = (
-    *("awk", "cat", "cksum", "cut", "date", "dirname", "find", "git", "grep", "id", "make", "mkdir", "realpath", "rm"),
-    *("rmdir", "sed", "sort", "tail", "tr", "uname", "wc"),
+    *("awk", "cat", "cksum", "cut", "date", "dirname", "find", "git", "grep", "id", "ls", "make", "mkdir", "realpath"),
+    *("rm", "rmdir", "sed", "sort", "tail", "tr", "uname", "wc"),
 )
 """All that a host needs besides its shell and the engine. macOS has each."""
 

@@ -8,6 +8,7 @@ import csv
 import os
 import pty
 import random
+import shutil
 import subprocess
 from dataclasses import dataclass
 from itertools import pairwise
@@ -248,6 +249,21 @@ def test_a_new_version_replaces_an_idle_container_and_keeps_the_volume(host: Hos
     assert host.runs("true").returncode == 0
     first, second = (call[-1] for call in host.calls("create"))
     assert (first != second, host.option("--volume"), host.calls("volume")) == (True, volumes, [])
+
+
+@pytest.mark.parametrize("renamed", ["src/shop", "src", "services/cart", "services"])
+def test_a_folder_that_takes_the_place_of_a_renamed_one_gets_mounted(tmp_path: Path, renamed: str) -> None:
+    host, further = host_in(tmp_path, "src/shop"), {"SLIPWAY_TOOLBOX_FOLDERS": "~/services/cart"}
+    (tmp_path / "services/cart").mkdir(parents=True)
+    host.runs("true", **further)
+    (tmp_path / renamed / "new-file").touch()
+    assert host.runs("true", **further).stderr == ""
+
+    earlier = (tmp_path / renamed).rename(tmp_path / "earlier")
+    shutil.copytree(earlier, tmp_path / renamed)
+
+    assert "its data stays" in host.runs("true", **further).stderr
+    assert (len(host.calls("create")), host.calls("volume")) == (2, [])
 
 
 ANSIBLE, BUILDER = ("python3", "ansible-playbook"), ("apt-get", "buildah", "mmdebstrap")
