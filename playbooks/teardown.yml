@@ -40,7 +40,7 @@
         registry_state: absent
         registry_name: "slipway-{{ slipway.local_name }}-registry"
         registry_network: "slipway-{{ slipway.local_name }}"
-        registry_path: "{{ slipway_state_dir }}/registry"
+        registry_path: "{{ slipway.state_dir }}/registry"
       when: slipway.runs_cluster and registry_provider == 'local'
 
     - name: Remove the kind cluster
@@ -49,9 +49,9 @@
       vars:
         kind_state: absent
         kind_name: "slipway-{{ slipway.local_name }}"
-        kind_directory: "{{ slipway_state_dir }}/kind"
-        kind_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
-        kind_kubectl: "{{ slipway_state_dir }}/bin/kubectl"
+        kind_directory: "{{ slipway.state_dir }}/kind"
+        kind_kubeconfig: "{{ slipway.state_dir }}/kubeconfig"
+        kind_kubectl: "{{ slipway.state_dir }}/bin/kubectl"
       when: slipway.runs_cluster
 
     - name: Remove or keep the secrets on their server

@@ -16,7 +16,7 @@
         slipway.platform.iam_role: "{{ slipway.iam }}"
   vars:
     eks_environment: "{{ slipway.cluster_environment }}"
-    eks_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
+    eks_kubeconfig: "{{ slipway.state_dir }}/kubeconfig"
     eks_oidc: "{{ __slipway_oidc }}"
     eks_shared_storage: "{{ slipway.shares_volumes }}"
     eks_pod_roles: "{{ slipway.pod_roles }}"

@@ -14,7 +14,7 @@
     image_lock_file: "{{ slipway.images_lock }}"
     image_refresh: "{{ slipway.run.refresh }}"
     image_project_dir: "{{ slipway_project_dir }}"
-    image_record_dir: "{{ slipway_state_dir }}/images"
+    image_record_dir: "{{ slipway.state_dir }}/images"
     image_signer: "{{ promotion_builder | default(promotion_signer) | default({}) }}"
     # People go on trying their work in local after add-prod. A policy there may admit only signed images.
     image_uncommitted: "{{ __promotion.uncommitted }}"

@@ -18,7 +18,7 @@
     ingress_routes: "{{ slipway.route_limits }}"
     ingress_records: "{{ __slipway_records | default('add') }}"
     ingress_dns_context: "{{ slipway.dns.context }}"
-    ingress_tls_dir: "{{ slipway_state_dir }}/tls"
+    ingress_tls_dir: "{{ slipway.state_dir }}/tls"
     ingress_registry: "{{ slipway.registry }}"
     ingress_route_namespaces: "{{ slipway.route_namespaces }}"
     ingress_passthrough: "{{ slipway.guests.passed }}"

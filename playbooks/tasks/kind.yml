@@ -7,10 +7,12 @@
     rolespec_validate: false
   vars:
     kind_name: "slipway-{{ slipway.local_name }}"
-    kind_directory: "{{ slipway_state_dir }}/kind"
-    kind_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
-    kind_kubectl: "{{ slipway_state_dir }}/bin/kubectl"
-    kind_ports: "{{ [{'host': ingress_http_port, 'node': 30080}, {'host': ingress_https_port, 'node': 30443}] }}"
+    kind_directory: "{{ slipway.state_dir }}/kind"
+    kind_kubeconfig: "{{ slipway.state_dir }}/kubeconfig"
+    kind_kubectl: "{{ slipway.state_dir }}/bin/kubectl"
+    kind_ports:
+      - {host: "{{ ingress_http_port }}", node: 30080}
+      - {host: "{{ ingress_https_port }}", node: 30443}
     kind_registries: "{{ slipway.node_registries }}"
     kind_oidc: "{{ slipway.login }}"
   tags: kind

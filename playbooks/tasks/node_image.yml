@@ -5,5 +5,5 @@
     tasks_from: prefetch
     apply: {tags: kind}
   vars:
-    kind_directory: "{{ slipway_state_dir }}/kind"
+    kind_directory: "{{ slipway.state_dir }}/kind"
   tags: kind

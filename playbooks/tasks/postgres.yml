@@ -17,7 +17,7 @@
     postgres_databases: "{{ __slipway_score.resources.postgres }}"
     postgres_standby_region: "{{ slipway.standby_region }}"
     postgres_network: "{{ slipway.network if postgres_provider == 'rds' else {} }}"
-    postgres_ca_file: "{{ slipway_state_dir }}/rds/ca.crt"
+    postgres_ca_file: "{{ slipway.state_dir }}/rds/ca.crt"
     postgres_backups: "{{ slipway.backups }}"
     postgres_restore: "{{ __slipway_postgres_restore | default({}) }}"
     postgres_tags: "{{ slipway.tags }}"

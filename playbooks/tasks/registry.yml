@@ -7,7 +7,7 @@
   vars:
     registry_name: "slipway-{{ slipway.local_name }}-registry"
     registry_network: "slipway-{{ slipway.local_name }}"
-    registry_path: "{{ slipway_state_dir }}/registry"
+    registry_path: "{{ slipway.state_dir }}/registry"
     registry_tls: "{{ slipway.tls.registry }}"
     registry_repositories: "{{ slipway.repositories }}"
     registry_tags: "{{ slipway.registry_tags }}"

@@ -41,7 +41,7 @@ from ansible.playbook.task_include import TaskInclude
 from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 from ansible_collections.slipway.platform.plugins.callback.exit_status import STATISTIC
-from ansible_collections.slipway.platform.plugins.module_utils._base.files import is_forbidden
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full, is_forbidden
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.stages import stage
 from ansible_collections.slipway.platform.plugins.module_utils._ui.report import keep, page
@@ -131,7 +131,7 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_stats(self, stats: AggregateStats) -> None:
         if not self._environment or self._audited:
             return
-        command, state = Command(context.CLIARGS, Path.cwd()), Path(self._state)
+        command, state = Command(context.CLIARGS, Path.cwd()), Path(in_full(self._state))
         if self._telling.status:
             text = page.of_board(board(self._telling.status, self._began, command.text()))
             kept = keep.path_of_board(state)

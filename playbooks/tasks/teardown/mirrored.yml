@@ -6,7 +6,7 @@
     apply: {tags: secrets}
   vars:
     secrets_state: absent
-    secrets_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
+    secrets_kubeconfig: "{{ slipway.state_dir }}/kubeconfig"
     secrets_prefix: "{{ slipway.secret_store.prefix }}"
     secrets_recovery_days: 0
   when: __teardown_purge

@@ -197,7 +197,7 @@
   vars:
     eks_state: absent
     eks_environment: "{{ slipway.cluster_environment }}"
-    eks_kubeconfig: "{{ slipway_state_dir }}/kubeconfig"
+    eks_kubeconfig: "{{ slipway.state_dir }}/kubeconfig"
     eks_keep_data: "{{ not __teardown_purge }}"
   when: __teardown.takes_cluster
 

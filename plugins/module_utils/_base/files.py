@@ -30,6 +30,11 @@ def write(path: Path, content: bytes | str, mode: int = 0o600) -> None:
             raise
 
 
+def in_full(path: object) -> str:
+    """Replace a leading ``~``, as Ansible does in each option that is a path."""
+    return os.path.expanduser(str(path))  # noqa: PTH111  # Path's own raises for an unknown user
+
+
 def is_stream(path: Path) -> bool:
     """Tell whether a path names a descriptor that the run inherited. That is how standard input and output reach a module: workers lose their own."""
     return re.fullmatch(r"/dev/fd/[0-9]{1,6}", str(path)) is not None

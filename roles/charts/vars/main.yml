@@ -1,5 +1,5 @@
 ---
-__charts_helm: "{{ charts_helm or __charts_downloaded.path or __charts_compiled.programs.helm.path }}"
+__charts_helm: "{{ charts_helm | expanduser or __charts_downloaded.path or __charts_compiled.programs.helm.path }}"
 
 __charts_wanted: "{{ charts_wanted | selectattr('name', 'in', charts_only) if charts_only else charts_wanted }}"
 __charts_releases: >-

@@ -187,7 +187,7 @@ __observability_parts: >-
 __observability_objects: "{{ lookup('slipway.platform.template', 'parts.yml.j2') | from_yaml_all | select | list }}"
 __observability_scrape: "{{ __observability_config.scrape | to_nice_yaml(sort_keys=false) }}"
 # In check mode, the file may not exist yet.
-__observability_gateway_ca: "{{ lookup('ansible.builtin.file', observability_gateway.ca_file) if observability_gateway.ca_file is file else '' }}"
+__observability_gateway_ca: "{{ lookup('ansible.builtin.file', observability_gateway.ca_file) if observability_gateway.ca_file | expanduser is file else '' }}"
 __observability_probe:
   modules:
     page:

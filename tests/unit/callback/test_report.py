@@ -51,6 +51,12 @@ def test_a_run_leaves_a_page_with_what_the_terminal_shows(folder: Path) -> None:
     assert not [secret for secret in ("hunter2", "password-of-ada", "sesame") if secret in text]
 
 
+def test_the_state_folder_may_begin_with_a_tilde(folder: Path) -> None:
+    extra = {"folder": str(folder), "slipway_state_dir": "~/shop"}
+    ansible_playbook(*HERE, folder / "play.yml", extra=extra, environ={"HOME": str(folder)})
+    assert len(list(folder.glob("shop/reports/*.html"))) == 1
+
+
 def test_check_mode_writes_only_what_is_asked_for(folder: Path) -> None:
     ended = ansible_playbook(*HERE, "--check", folder / "play.yml", extra={"folder": str(folder), "report": str(folder / "run.html")})
     assert ended.returncode == 0, ended.stdout

@@ -16,6 +16,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import LeaseLost, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import execute, forward, tools
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.client import Client
@@ -64,7 +65,8 @@ class Gateway:
     @classmethod
     def of(cls, ingress_result: Mapping[str, Any] | None) -> Gateway:
         given = ingress_result or {}
-        return cls(int(given.get("https_port") or 0), Path(given["ca_file"]) if given.get("ca_file") else None)
+        ca_file = Path(in_full(given["ca_file"])) if given.get("ca_file") else None
+        return cls(int(given.get("https_port") or 0), ca_file)
 
 
 @dataclass(frozen=True)

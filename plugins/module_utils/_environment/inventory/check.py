@@ -16,6 +16,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.document im
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.document import Document
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.problems import Problem
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.schema import Schema
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory import files, names, providers, schema, values
 from ansible_collections.slipway.platform.plugins.module_utils._environment.inventory.files import Files, Origin
@@ -77,7 +78,7 @@ def check(inventory: Inventory, catalogue: Catalogue, sources: Files, others: Se
 def _unheard(inventory: Inventory) -> list[str]:
     """Warn if an environment matters enough to have a policy, but its alerts reach nobody. A team's own stack has its own receivers."""
     policy, receivers = (inventory.value(name) if name in inventory.variables else None for name in ("promotion_policy", "observability_receivers"))
-    file = Path(policy) if isinstance(policy, str) else inventory.folder and inventory.folder / "policy.yml"
+    file = Path(in_full(policy)) if isinstance(policy, str) else inventory.folder and inventory.folder / "policy.yml"
     if not (file and file.is_file()) or "slipway_guest_of" in inventory.variables:  # a guest is for trying
         return []
     if inventory.settings.profile == "off":

@@ -8,6 +8,7 @@ import shlex
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gitops import declaration as gitops
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._infra.helm import declaration as charts
@@ -66,7 +67,7 @@ def _notes(cluster: Mapping[str, Any], command: Command) -> list[str]:
 def _requests(environment: Environment) -> dict[str, str]:
     """Return a curl command for each released service that has an address."""
     authority = environment.results.of("ingress").get("ca_file")
-    curl = ["curl", *(["--cacert", authority] if authority else [])]
+    curl = ["curl", *(["--cacert", in_full(authority)] if authority else [])]
     services = environment.results.of("release").get("services", {})
     urls = {name: service.get("url") or "" for name, service in services.items()}
     return {name: shlex.join([*curl, url]) for name, url in urls.items() if url.startswith("http")}

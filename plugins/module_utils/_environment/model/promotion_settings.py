@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.switches import is_on
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, guests
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
@@ -50,7 +51,7 @@ class PromotionSettings:
     @property
     def ledger(self) -> str:
         default = f"{self.environment.settings.slipway_state_dir}/ledger.jsonl"
-        return str(self._first("promotion_ledger", otherwise=default))
+        return in_full(self._first("promotion_ledger", otherwise=default))
 
     @property
     def plan_file(self) -> str:
@@ -183,7 +184,7 @@ class PromotionSettings:
 
 def policy(value: Value) -> str:
     given = value("promotion_policy")
-    return f"{value('inventory_dir')}/policy.yml" if given is None else str(given)
+    return f"{value('inventory_dir')}/policy.yml" if given is None else in_full(given)
 
 
 def signer(value: Value, stage_name: str, environ: Mapping[str, str]) -> dict[str, Any]:

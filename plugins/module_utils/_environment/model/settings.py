@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from pathlib import PurePath
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.features import FEATURES
@@ -34,17 +34,15 @@ VERSIONS = ("eks_version", "kind_kubernetes_version", "postgres_version", "promo
 """Variables with versions or tags. Without quotes, YAML reads 1.10 as 1.1."""
 
 FILES = ("cluster_kubeconfig", "registry_ca_file", "registry_auth_file", "registry_pull_secret_file")
-"""Variables that name a person's own file. Like any path in Ansible, it may begin with ``~``."""
+"""Variables that name a person's own file."""
+_PATHS = (*FILES, "slipway_project_dir", "slipway_state_dir", "slipway_images_lock")
+"""Like any path in Ansible, these may begin with ``~``."""
 
 _OF_FEATURES = {name: default for feature in FEATURES for name, default in feature.reads.items()}
 
 
-def _in_full(path: object) -> str:
-    return os.path.expanduser(str(path))  # noqa: PTH111  # Path's own raises for an unknown user
-
-
 def _text_of(name: str, given: object) -> str:
-    return _in_full(given) if name in FILES else str(given)
+    return in_full(given) if name in _PATHS else str(given)
 
 
 @dataclass(frozen=True)
@@ -201,7 +199,7 @@ class Settings:
 
     @property
     def gateway_ca_file(self) -> str:
-        return _in_full(self.ingress_gateway.get("ca_file") or "") if self.has_gateway else ""
+        return in_full(self.ingress_gateway.get("ca_file") or "") if self.has_gateway else ""
 
     @property
     def on_aws(self) -> bool:

@@ -99,6 +99,7 @@ def _cluster(environment: Environment) -> dict[str, Any]:
         "guest_of": settings.slipway_guest_of,
         "cluster": environment.cluster,
         "kubeconfig": environment.kubeconfig,
+        "state_dir": settings.slipway_state_dir,
         "vpc_cidrs": environment.vpc_cidrs,
         "estimated_cluster": _estimated_cluster(settings),
     }

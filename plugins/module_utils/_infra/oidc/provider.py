@@ -16,6 +16,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 
 PREFIX = "sso:"
 """Separates the provider's users and groups from those of Kubernetes."""
@@ -54,7 +55,8 @@ def read(settings: Mapping[str, Any]) -> Provider:
     claims = {str(name): str(value) for name, value in required.items()}
     if "" in (*claims, *claims.values()):
         raise InvalidInput("required_claims: a claim or its value is empty; write both, such as {hd: example.com}")
-    return Provider(**texts, required_claims=claims, scopes=tuple(map(str, given.get("scopes", SCOPES))), ca=_authority(Path(path)) if path else "")
+    ca = _authority(Path(in_full(path))) if path else ""
+    return Provider(**texts, required_claims=claims, scopes=tuple(map(str, given.get("scopes", SCOPES))), ca=ca)
 
 
 def check_issuer(url: str) -> None:

@@ -13,6 +13,7 @@ from typing import Any
 from ansible_collections.slipway.platform.plugins.module_utils._base import timestamps
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import stamp, utc_now
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import NotFound
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.kinds import Object
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.ready import container_statuses
 from ansible_collections.slipway.platform.plugins.module_utils._clients.monitoring import logs
@@ -30,7 +31,7 @@ def read(
     """``alive``: the pods that exist. ``kept``: the runs that their nodes have, which are left out."""
     pages, namespace = session.result("observability", fresh=False), session.kubectl.namespace
     ca_file = session.result("ingress", fresh=False).get("ca_file")
-    store = logs.of(pages, session.kubectl, Path(ca_file) if ca_file else None)
+    store = logs.of(pages, session.kubectl, Path(in_full(ca_file)) if ca_file else None)
     if store is None:
         raise NotFound(_elsewhere(pages, namespace, wanted))
     most = store.most if wanted.lines is None else wanted.lines

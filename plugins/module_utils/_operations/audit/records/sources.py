@@ -12,6 +12,7 @@ from threading import Lock
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, NotFound, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s import primaries
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import access
@@ -82,7 +83,7 @@ class Records:
     @property
     def ca_file(self) -> Path | None:
         """The authority of the gateway's certificate, unless that is a public one."""
-        return Path(file) if (file := self.result("ingress").get("ca_file")) else None
+        return Path(in_full(file)) if (file := self.result("ingress").get("ca_file")) else None
 
     @cached_property
     def policy(self) -> policy.Policy | None:
