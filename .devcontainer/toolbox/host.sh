@@ -25,6 +25,16 @@ The toolbox is a privileged container with all that Slipway needs. These variabl
 TEXT
 }
 
+# A named variable may share its name with one of this script's own, so each value is first copied to _given_NAME.
+keep_named_values() {
+    [ -n "${SLIPWAY_TOOLBOX_ENV:-}" ] || return 0
+    for _slipway_name in $(printf %s "$SLIPWAY_TOOLBOX_ENV" | LC_ALL=C tr -c 'A-Za-z0-9_' ' '); do
+        case $_slipway_name in [0-9]*) continue ;; esac # find_variables names the mistake
+        eval "[ -z \"\${$_slipway_name+set}\" ] || _given_$_slipway_name=\${$_slipway_name}"
+    done
+}
+keep_named_values
+
 # These go in unnamed, unless they contain a login or an address on loopback.
 PROXIES="http_proxy https_proxy no_proxy HTTP_PROXY HTTPS_PROXY NO_PROXY"
 MIRRORS="PIP_INDEX_URL GOPROXY SLIPWAY_CONDA_CHANNEL SLIPWAY_DEBIAN_MIRROR SLIPWAY_DEBIAN_SECURITY_MIRROR"
@@ -350,10 +360,16 @@ SETTINGS
     ports=$(printf '%s\n' $ports | sed 's/^0*//' | sort -nu)
 }
 
-is_set() { eval "[ -n \"\${$1+set}\" ]"; }
-has_login() { eval "case \${$1} in *@*) ;; *) return 1 ;; esac"; }
+# Set value to that of the caller's variable. Fail if the caller has none.
+read_value() {
+    value=
+    if is_listed "$1" "$named"; then set -- "_given_$1"; fi
+    eval "[ -n \"\${$1+set}\" ] && value=\${$1}"
+}
+
+has_login() { case $1 in *@*) ;; *) return 1 ;; esac; }
 # Inside, such an address would be the toolbox itself.
-is_on_loopback() { eval "case \${$1} in *//localhost[:/]* | *//127.* | *'//[::1]'*) ;; *) return 1 ;; esac"; }
+is_on_loopback() { case $1 in *//localhost[:/]* | *//127.* | *'//[::1]'*) ;; *) return 1 ;; esac; }
 is_listed() { case " $2 " in *" $1 "*) ;; *) return 1 ;; esac; }
 
 find_variables() {
@@ -364,34 +380,33 @@ find_variables() {
     fi
     admitted='' kept_out=''
     for variable in $named $PLAIN; do
-        if is_set "$variable"; then admitted="$admitted $variable"; fi
+        if read_value "$variable"; then admitted="$admitted $variable"; fi
     done
     for variable in $PROXIES $MIRRORS; do
-        if is_set "$variable" && ! has_login "$variable" && ! is_on_loopback "$variable"; then
+        if read_value "$variable" && ! has_login "$value" && ! is_on_loopback "$value"; then
             admitted="$admitted $variable"
         fi
     done
     for variable in $PROXIES $MIRRORS SLIPWAY_KUBECONFIG SLIPWAY_KEY_PASSWORD SLIPWAY_BACKUP_KEY_FILE \
         $(awk 'BEGIN { for (name in ENVIRON) if (name ~ /^SLIPWAY_BUILD_SECRET_[A-Za-z0-9_]+$/) print name }'); do
-        if is_set "$variable" && ! is_listed "$variable" "$admitted"; then kept_out="$kept_out $variable"; fi
+        if read_value "$variable" && ! is_listed "$variable" "$admitted"; then kept_out="$kept_out $variable"; fi
     done
     [ -z "$kept_out" ] || say "these stay outside of the toolbox, unless SLIPWAY_TOOLBOX_ENV names them:$kept_out"
     for variable in $named; do
         ! is_listed "$variable" "HOME PATH" || fail "the toolbox has its own $variable: name only other variables"
-        if ! is_set "$variable"; then
+        if ! read_value "$variable"; then
             say "SLIPWAY_TOOLBOX_ENV names a variable that is not set" # it may be a value
-        elif names_unseen_path "$variable"; then
+        elif is_unseen_path "$value"; then
             say "the toolbox gets $variable, but not the files that it names" \
                 "name a single file by its absolute path, or its folder in SLIPWAY_TOOLBOX_FOLDERS"
         fi
     done
 }
 
-# Tell whether a variable names a folder, a list of files or a relative path that the toolbox does not see.
-names_unseen_path() {
-    eval "value=\${$1}"
-    case $value in /*) [ ! -f "$value" ] || return 1 ;; */*) ;; *) return 1 ;; esac
-    first=${value%%:*}
+# Tell whether a value is a folder, a list of files or a relative path that the toolbox does not see.
+is_unseen_path() {
+    case $1 in /*) [ ! -f "$1" ] || return 1 ;; */*) ;; *) return 1 ;; esac
+    first=${1%%:*}
     [ -e "$first" ] || return 1
     [ -d "$first" ] || first=$(dirname -- "$first")
     ! is_shared "$(physical "$first")"
@@ -400,9 +415,8 @@ names_unseen_path() {
 # Print name, value and size, each ended by a null byte, and then the file that the value names.
 # They travel on standard input, so neither an argument list nor the engine's records have them.
 print_variables() {
-    value=
     for variable in $admitted; do
-        eval "value=\${$variable}"
+        read_value "$variable"
         printf '%s\000%s\000' "$variable" "$value"
         case $value in
             /*)

@@ -8,6 +8,7 @@ import csv
 import os
 import pty
 import random
+import re
 import shutil
 import subprocess
 from dataclasses import dataclass
@@ -108,6 +109,21 @@ def test_paths_words_and_credentials_arrive_unchanged_and_no_argument_has_a_cred
     assert host.admitted() == {name: (value, contents.get(name)) for name, value in (named | plain).items()}
     assert not [word for word in ("token-", "key-", "named@") if word in repr(host.calls()) + done.stderr]
     assert "names them: GOPROXY SLIPWAY_BUILD_SECRET_A" in done.stderr
+
+
+def test_a_variable_may_have_the_name_of_one_in_the_script(host: Host) -> None:
+    script = (host.project / HOST).read_text()
+    own_names = set(re.findall(r"(?m)(?:^|[ ;])(?:for )?([a-z][a-z_]*)(?:=| in )", script)) | {"COMMAND", "NL", "STALE"}
+    assert {"name", "project", "value", "variable", "version"} <= own_names
+    given = {name: f"my {name}" for name in own_names}
+    assignments = [f"{name}={value}" for name, value in given.items()]
+    command = ("/usr/bin/env", *assignments, "./slipway", "toolbox", "true")
+    done = host.types(*command, SLIPWAY_TOOLBOX="yes", SLIPWAY_TOOLBOX_ENV=" ".join(given))
+    assert done.returncode == 0, done.stderr
+    assert host.admitted() == {name: (value, None) for name, value in given.items()}
+
+    unset = host.runs("true", SLIPWAY_TOOLBOX_ENV="project")
+    assert ("is not set" in unset.stderr, host.admitted()) == (True, {})
 
 
 @pytest.mark.parametrize(
