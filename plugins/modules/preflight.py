@@ -74,6 +74,12 @@ options:
     choices: ["", amd64, arm64]
     default: ""
     version_added: 0.1.0
+  mixed_nodes:
+    description: Architectures of the nodes, if they have several and nobody has chosen one. The run gets a warning.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.1.0
   programs:
     description: Programs that must be on the path or in C(/usr/sbin), each with the Debian package that provides it.
     type: dict

@@ -23,13 +23,27 @@ def of_nodes(environment: Environment) -> list[str]:
 
 def foreign(environment: Environment) -> str:
     """Return the architecture of the images; "" if it is this machine's, which wins among several."""
-    settings = environment.settings
-    by_settings = _by_settings(settings)
-    known = by_settings if by_settings and "" not in by_settings else by_settings | {*environment.seen_architectures}
-    candidates = {settings.slipway_architecture} if settings.slipway_architecture else known
+    candidates = _candidates(environment)
     if platforms.architecture() in candidates:
         return ""
     return next((name for name in TARGETS if name in candidates), "")
+
+
+def undecided(environment: Environment) -> list[str]:
+    """Return the nodes' architectures if they have several, and the inventory chooses none."""
+    candidates = _candidates(environment)
+    return sorted(candidates) if len(candidates) > 1 else []
+
+
+def _candidates(environment: Environment) -> set[str]:
+    """The inventory wins over the nodes that were seen: Auto Mode's pool for add-ons may have another architecture."""
+    settings = environment.settings
+    if settings.slipway_architecture:
+        return {settings.slipway_architecture}
+    by_settings = _by_settings(settings)
+    if by_settings and "" not in by_settings:
+        return by_settings
+    return {*by_settings, *environment.seen_architectures} - {""}
 
 
 def mistakes(settings: Settings) -> Iterator[str]:

@@ -145,7 +145,7 @@ def _run(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict
         "to_be_set": {**run.versions, **missing},
         "mistakes": [{"that": False, "otherwise": mistake} for mistake in mistakes],
         "aws": _account(settings) if settings.on_aws and not run.switches.offline else {},
-        "machine": machine.needs(settings, environment.results, run, environ, os.geteuid()) | _target(environment),
+        "machine": _machine(environment, run, environ),
     }
 
 
@@ -164,6 +164,12 @@ def _services(environment: Environment) -> dict[str, Any]:
         "route_namespaces": environment.route_namespaces,
         "tree": environment.tree,
     }
+
+
+def _machine(environment: Environment, run: Run, environ: Mapping[str, str]) -> dict[str, Any]:
+    needs = machine.needs(environment.settings, environment.results, run, environ, os.geteuid())
+    mixed_nodes = architecture.undecided(environment) if run.builds else []
+    return {**needs, **_target(environment), "mixed_nodes": mixed_nodes}
 
 
 def _target(environment: Environment) -> dict[str, str]:

@@ -8,13 +8,13 @@ import importlib.util
 import os
 import shlex
 import shutil
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, command, platforms
 from ansible_collections.slipway.platform.plugins.module_utils._base.collection import ROOT
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, SlipwayError
@@ -44,7 +44,7 @@ class Request:
     ``files``: paths by setting, empty if unset; ``asked``: the tags of this run; ``tags``: all known tags; ``absent``: names of missing results of
     earlier runs; ``elsewhere``: problems that other checks found, and ``warnings`` theirs.
     ``nodes``: "new" or "existing" if the run starts the nodes of the embedded cluster.
-    ``builds`` and ``architecture``: as the options of the module.
+    ``builds``, ``architecture`` and ``mixed_nodes``: as the options of the module.
     """
 
     environment: str
@@ -68,6 +68,7 @@ class Request:
     check_mode: bool = False
     builds: str = ""
     architecture: str = ""
+    mixed_nodes: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -108,6 +109,7 @@ def check(request: Request, machine: Machine) -> Result:
     fatal = [each.text for each in hindering if each.certain and request.nodes == "new"]
     warnings = [*request.warnings, *(each.text for each in hindering if each.text not in fatal)]
     warnings += _shared_disk(request.disk, machine) if request.nodes == "new" else ()
+    warnings += _mixed_nodes(request)
     for_builds = _obstacles_to_builds(request, machine)
     may_build_nothing = machine.uid == 0 and request.builds == "changed_services"
     (warnings if may_build_nothing else fatal).extend(for_builds)
@@ -150,6 +152,15 @@ def _obstacles_to_builds(request: Request, machine: Machine) -> list[str]:
         return []  # these come first
     emulated = "" if request.builds == "servers" else request.architecture  # most servers are only unpacked
     return list(filter(None, [machine.cannot_build(emulated)]))
+
+
+def _mixed_nodes(request: Request) -> Iterator[str]:
+    if request.mixed_nodes:
+        built = request.architecture or platforms.architecture()
+        yield (
+            f"the nodes are {' and '.join(request.mixed_nodes)}, but images are built for {built} alone: set "
+            f"slipway_architecture: {built}, and keep the pods on those nodes with a nodeSelector in slipway_patches"
+        )
 
 
 def obstacles_to_a_cluster(machine: Machine) -> list[str]:

@@ -114,6 +114,24 @@ def test_images_are_built_for_the_nodes(monkeypatch, given, seen, from_amd64, fr
         assert [*architecture.mistakes(environment.settings)] == []
 
 
+@pytest.mark.parametrize(
+    ("given", "seen", "run", "is_mixed"),
+    [
+        (REMOTE, ("amd64", "arm64"), Run(), True),
+        (MANAGED | {"eks_nodegroups": [{}, ARM_GROUP]}, (), Run(), True),
+        (REMOTE, ("amd64", "arm64"), Run(stage="rollback", needs=["cluster_result"]), False),
+        (REMOTE, ("arm64",), Run(), False),
+        (REMOTE | {"slipway_architecture": "arm64"}, ("amd64", "arm64"), Run(), False),
+        (MANAGED | {"eks_nodegroups": [{}, {"ami_type": "CUSTOM"}]}, (), Run(), False),
+        ({"cluster_provider": "eks"}, ("amd64", "arm64"), Run(), False),
+    ],
+)
+def test_a_build_for_mixed_nodes_asks_for_a_choice(given, seen, run, is_mixed) -> None:
+    environment = Environment(Settings.read((REMOTE | given).get), Results({}), {}, {}, seen_architectures=seen)
+    needed = view(environment, run, {}, lambda _playbook, **_variables: "")["run"]["machine"]
+    assert needed["mixed_nodes"] == (["amd64", "arm64"] if is_mixed else [])
+
+
 @pytest.mark.parametrize("given", [{"cluster_provider": "kind"}, MANAGED | {"eks_nodegroups": [{}]}])
 def test_an_architecture_that_no_node_can_have_is_a_mistake(monkeypatch, given) -> None:
     monkeypatch.setattr(platform, "machine", lambda: "x86_64")

@@ -127,6 +127,13 @@ def test_only_certain_causes_rule_a_cluster_out(facts: dict[str, Any], obstacles
     assert len(obstacles_to_a_cluster(machine(**facts))) == obstacles
 
 
+def test_mixed_nodes_get_a_warning_that_names_the_built_architecture() -> None:
+    request = Request("prod", started("prod"), architecture="arm64", mixed_nodes=["amd64", "arm64"])
+    [warning] = check(request, machine()).warnings
+    assert "the nodes are amd64 and arm64" in warning
+    assert "slipway_architecture: arm64" in warning
+
+
 def test_all_findings_come_at_once() -> None:
     with pytest.raises(InvalidInput) as caught:
         check(Request("local", started("local"), root=True, programs={"podman": "podman"}, memory=4), machine(uid=1, missing={"podman"}, available_memory=0))
