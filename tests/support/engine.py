@@ -185,7 +185,15 @@ class Machine:
         self.says(f"git init --initial-branch=main && git add --all && {commit}", folder)
         return folder
 
-    def warm(self) -> None:
+    def create_with_a_toolbox(self, name: str) -> Path:
+        """Return a clone whose toolbox the user has allowed."""
+        self.create()
+        folder = self.clone(name)
+        self.says("./slipway toolbox true", folder, SLIPWAY_TOOLBOX="yes")
+        self._warm()
+        return folder
+
+    def _warm(self) -> None:
         """Give the only toolbox this machine's downloads and builds."""
         [volume] = self.says("docker volume ls --quiet --filter name=slipway-toolbox").split()
         cache = self.folder / "data/volumes" / volume / "_data/.cache/slipway"

@@ -45,10 +45,7 @@ def stored_visits() -> int:
 
 
 def test_make_local_serves_both_samples() -> None:
-    MACHINE.create()
-    MACHINE.clone(CLONE.name)
-    says("./slipway toolbox true", SLIPWAY_TOOLBOX="yes")
-    MACHINE.warm()
+    MACHINE.create_with_a_toolbox(CLONE.name)
     [make_local] = [line for line, _ in transcript(QUICK_START) if line.startswith("make local")]
     addresses = set(re.findall(r"https://(?:hello|herald)\.\S+", says(make_local)))
     assert {address.partition(".")[0] for address in addresses} == {"https://hello", "https://herald"}
