@@ -234,10 +234,14 @@ def replaced(draft: Draft, given: Mapping[str, str]) -> dict[str, str]:
 
 def _without_scheme(draft: Draft, name: str, value: str) -> str:
     """Only the variable's name tells such an address from a path."""
-    parts = _WITHOUT_SCHEME.fullmatch(value) if re.search(rf"(?i)(?:{_ROLES['uri']})\Z", name) else None
-    server = server_at(draft, parts["host"]) if parts else None
-    is_database = server and server.type in ("postgres", "mysql")
-    return _formed(draft, server, "{host}:{port}/{database}") if server and is_database else ""
+    is_named_as_address = re.search(rf"(?i)(?:{_ROLES['uri']})\Z", name)
+    parts = _WITHOUT_SCHEME.fullmatch(value)
+    if not is_named_as_address or not parts:
+        return ""
+    server = server_at(draft, parts["host"])
+    if not server or server.type not in ("postgres", "mysql"):
+        return ""
+    return _formed(draft, server, "{host}:{port}/{database}")
 
 
 def _by_value(draft: Draft, name: str, value: str) -> str:

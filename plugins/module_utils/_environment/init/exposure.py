@@ -194,8 +194,9 @@ def ask_about_headers(draft: Draft) -> None:
     settings = {name: value.lower() for name, value in draft.given.items() if _LOGIN_BY_HEADER.search(name)}
     switches = [name for name, value in settings.items() if value in ("true", "1", "yes", "on")]
     headers = [name for name, value in settings.items() if _NAME_HEADER.fullmatch(value)]
-    is_off = not {"false", "0", "no", "off"}.isdisjoint(settings.values())
-    names = switches or ([] if is_off else headers)
+    is_switched_off = any(value in ("false", "0", "no", "off") for value in settings.values())
+    headers_in_use = [] if is_switched_off else headers
+    names = switches or headers_in_use
     if draft.routed and names:
         evidence = f"{place(names[0]) or 'a file'} sets {names[0]}, and the route passes on the headers of any visitor"
         remove = Answer("Yes", do=f"switch {names[0]} off, and use the program's own login")
