@@ -12,11 +12,12 @@ import json
 import re
 import subprocess
 import sys
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
+from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache, documented
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import config, node_image
 from support.playbooks import HERE, ansible_playbook
 from support.tree import CHECKOUT
@@ -24,6 +25,7 @@ from support.tree import CHECKOUT
 pytestmark = pytest.mark.in_order
 
 NAME = "slipway-pulled-image"
+IMAGE = f"localhost/{NAME}"
 STATE = CHECKOUT / ".slipway/pulled-image"
 AS_UPSTREAM = f"""
 cd /kind/manifests
@@ -37,6 +39,29 @@ cat > /usr/local/bin/kubeadm <<'END'
 exec /usr/bin/kubeadm "$@"
 END
 chmod +x /usr/local/bin/kubeadm
+"""
+BROKEN = """
+printf '#!/bin/sh\\necho this kernel is not supported; exit 1\\n' > /usr/local/bin/kubeadm
+chmod +x /usr/local/bin/kubeadm
+"""
+# The machine on which the role takes upstream's image: a registry answers, limits can rise, and nothing is compiled.
+WITH_INTERNET = """
+from dataclasses import replace
+from functools import partial
+from types import SimpleNamespace
+from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import choice, node_image
+
+def choose(*wishes, real=choice.choose):
+    return real(*wishes[:-1], replace(wishes[-1], compiled=bool))
+
+class FilterModule:
+    def filters(self):
+        machine = SimpleNamespace(raise_limits=True)
+        node_image.podman = SimpleNamespace(detect=lambda: machine, environment=podman.environment)
+        node_image.ensure = partial(node_image.ensure, answers=bool)
+        choice.choose = choose
+        return {}
 """
 
 
@@ -54,21 +79,42 @@ def kubectl(*argv, stdin=None):
     return output(STATE / "kubectl", f"--kubeconfig={STATE / 'kubeconfig'}", *argv, stdin=stdin)
 
 
-def role(**given):
-    done = ansible_playbook(*HERE, Path(__file__).with_name("cluster.yml"), extra=given, seconds=900)
+def role(environ=None, **given):
+    done = ansible_playbook(*HERE, Path(__file__).with_name("cluster.yml"), extra=given, environ=environ, seconds=900)
     assert done.returncode == 0, done.stdout
     return done.stdout
 
 
+@contextmanager
+def changed_image(script):
+    """Yield the digest of the image from packages, after a script has changed it. Remove its cluster afterwards."""
+    request = node_image.Request(CHECKOUT / "roles/kind/files", "", "bookworm", "packages", build_cache.cache_dir())
+    base = node_image.ensure(request, print).image
+    podman("run", "--replace", f"--name={NAME}", "--network=none", "--entrypoint=sh", base, "-euc", script)
+    podman("commit", '--change=ENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]', "--change=CMD []", NAME, IMAGE)
+    podman("rm", NAME)
+    try:
+        yield podman("image", "inspect", "--format={{.Digest}}", IMAGE)
+    finally:
+        role(kind_state="absent")
+        podman("image", "rm", IMAGE)
+
+
 @pytest.fixture(scope="module")
 def image():
-    request = node_image.Request(CHECKOUT / "roles/kind/files", "", "bookworm", "packages", build_cache.cache_dir())
-    podman("run", "--replace", f"--name={NAME}", "--network=none", "--entrypoint=sh", node_image.ensure(request, print).image, "-euc", AS_UPSTREAM)
-    podman("commit", '--change=ENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]', "--change=CMD []", NAME, f"localhost/{NAME}")
-    podman("rm", NAME)
-    yield f"localhost/{NAME}@{podman('image', 'inspect', '--format={{.Digest}}', f'localhost/{NAME}')}"
-    role(kind_state="absent")
-    podman("image", "rm", f"localhost/{NAME}")
+    with changed_image(AS_UPSTREAM) as digest:
+        yield f"{IMAGE}@{digest}"
+
+
+def test_a_new_cluster_falls_back_from_an_image_that_nobody_named(tmp_path):
+    (tmp_path / "with_internet.py").write_text(WITH_INTERNET)
+    environ = {"ANSIBLE_FILTER_PLUGINS": str(tmp_path)}
+    version = documented.role_default("kind", "kind_kubernetes_version")
+    with changed_image(BROKEN) as digest:
+        given = {"kind_node_image": "quickest", "__kind_upstream_image": f"{IMAGE}:{version}@{digest}"}
+        assert "policies of the packages image are enforced." in role(environ, **given)
+        assert "this kernel is not supported" in (STATE / "kind/create.log").read_text()
+        assert "changed=0 " in role(environ, **given)
 
 
 def test_policies_are_enforced_after_a_probe(image):
