@@ -10,6 +10,8 @@ from collections.abc import Sequence
 LINUX, AMD64, ARM64 = "linux", "amd64", "arm64"
 TARGETS = (AMD64, ARM64)
 _KERNEL_NAMES = {AMD64: "x86_64", ARM64: "aarch64"}
+_ALSO_RUNS = {AMD64: ("x86_64", "x86-64", "386", "i386"), ARM64: ("aarch64", "arm", "armhf", "armel")}
+"""Other spellings, and 32 bits, which containerd takes for a node: ``normalizeArch`` and ``platformVector``."""
 
 
 def system() -> str:
@@ -34,7 +36,8 @@ def is_foreign(target: str) -> bool:
 
 def runs_on(image: str, node: str) -> bool:
     """Compare the platform of an image, such as linux/arm64, with the architecture of a node."""
-    return image == f"{LINUX}/{node}" or (image, node) == (f"{LINUX}/386", AMD64)
+    accepted = (node, *_ALSO_RUNS.get(node, ()))
+    return any(image == f"{LINUX}/{name}" for name in accepted)
 
 
 def is_misfit(offered: Sequence[str], nodes: Sequence[str]) -> bool:

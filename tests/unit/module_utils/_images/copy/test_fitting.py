@@ -18,7 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._images.copy impo
 from support import images
 from support.registry import FakeRegistry, serve
 
-PLATFORMS = ("linux/amd64", "linux/arm64", "linux/arm", "windows/amd64")
+PLATFORMS = ("linux/amd64", "linux/arm64", "linux/s390x", "windows/amd64")
 
 
 @pytest.fixture(scope="module")
@@ -60,6 +60,17 @@ def test_an_image_needs_a_platform_of_some_node(registry: FakeRegistry, tmp_path
             check(registry, tmp_path, name, architectures=nodes)
     else:
         assert [*check(registry, tmp_path, name, architectures=nodes).platforms.values()] == [sorted(platforms)]
+
+
+@pytest.mark.parametrize(
+    ("told", "node", "other"),
+    [("x86_64", "amd64", "arm64"), ("386", "amd64", "arm64"), ("aarch64", "arm64", "amd64"), ("arm", "arm64", "amd64")],
+)
+def test_a_node_takes_other_spellings_and_32_bits(registry: FakeRegistry, tmp_path: Path, told, node, other) -> None:
+    push(registry, f"for-{told}", [f"linux/{told}"])
+    assert [*check(registry, tmp_path, f"for-{told}:1", architectures=[node]).platforms.values()] == [[f"linux/{told}"]]
+    with pytest.raises(InvalidInput, match=f"the nodes are {other}"):
+        check(registry, tmp_path, f"for-{told}:1", architectures=[other])
 
 
 def test_unknown_platforms_are_no_misfit(registry: FakeRegistry, tmp_path: Path) -> None:
