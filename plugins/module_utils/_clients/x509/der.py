@@ -13,6 +13,7 @@ import re
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache
+from itertools import islice
 from typing import NamedTuple
 
 SEQUENCE, SET, BOOLEAN, INTEGER, BIT_STRING, OCTET_STRING, OBJECT_IDENTIFIER, UTC_TIME, GENERALIZED_TIME = 0x30, 0x31, 0x01, 0x02, 0x03, 0x04, 0x06, 0x17, 0x18
@@ -102,6 +103,13 @@ def parts(der: bytes) -> Parts:
         raise NotDer("it does not have the parts of a certificate")
     number, algorithm, issuer, times, subject, key, *others = fields
     return Parts(whole, version, number, algorithm, issuer, times, subject, key, next((field for field in others if field.tag == EXTENSIONS), None))
+
+
+def check_signature_parts(der: bytes, where: Parts) -> None:
+    """Raise ``NotDer`` unless an algorithm and a signature follow the signed part. Else other data has replaced them."""
+    fields = islice(inside(der, where.whole), 3)
+    if [field.tag for field in fields] != [SEQUENCE, SEQUENCE, BIT_STRING]:
+        raise NotDer("it has no signature")
 
 
 def serial(der: bytes, where: Parts) -> int:

@@ -33,6 +33,7 @@ def certificate(data: bytes) -> Certificate:
     """
     try:
         where = walk.parts(data)
+        walk.check_signature_parts(data, where)
     except walk.NotDer as error:
         raise InvalidInput(f"it is not a certificate: {error}") from None
     data = data[: where.whole.end]  # a TRUSTED CERTIFICATE is followed by OpenSSL's own settings

@@ -147,6 +147,16 @@ def test_generated_files_are_judged_alike_and_keep_their_secrets(seed: int, tmp_
     assert any(host.has_sent(leaf.der) for leaf in LEAVES)
 
 
+@pytest.mark.parametrize("seed", range(6))
+def test_a_certificate_without_its_signature_is_damaged_everywhere(seed: int, tmp_path: Path) -> None:
+    leaf, file = LEAVES[seed % len(LEAVES)], tmp_path / "tls.crt"
+    signed = leaf.x509.tbs_certificate_bytes
+    end = leaf.der.index(signed) + len(signed)
+    file.write_bytes(leaf.der[:end] + random.Random(seed).randbytes(len(leaf.der) - end))
+    rows = [*Host().look(str(file)), *expiry.look(files=[str(file)]).certificates]
+    assert [row["codes"] for row in rows] == [["damaged"], ["damaged"]]
+
+
 @pytest.mark.parametrize("form", [PrivateFormat.PKCS8, PrivateFormat.TraditionalOpenSSL, None])
 def test_a_key_that_does_not_show_its_public_part_is_not_compared(form: PrivateFormat | None, tmp_path: Path) -> None:
     leaf, host = LEAVES[0] if form else pki.issue("ed", CA, key=ed25519.Ed25519PrivateKey.generate()), Host()
