@@ -264,7 +264,7 @@ def test_an_interrupted_installation_is_finished(tmp_path: Path) -> None:
 
 def test_a_conflict_with_installed_packages_is_explained(tmp_path: Path) -> None:
     apt = 'case "$*" in *install*) echo "E: Packages need to be removed but remove is disabled."; exit 100;; esac'
-    done = bootstrap(tmp_path, programs=dpkg("apt") | {"apt-get": apt})
+    done = bootstrap(tmp_path, programs=dpkg("postgresql", "openssh-server") | {"apt-get": apt})
     assert done.returncode == 1
     assert "would have to remove packages" in done.stderr
 

@@ -10,6 +10,7 @@ import platform
 import random
 import subprocess
 import sys
+from dataclasses import replace
 from urllib.request import getproxies_environment
 
 import pytest
@@ -97,5 +98,6 @@ def test_questions_to_git_leave_its_folder_as_it_is(tmp_path):
 def test_no_variable_leads_podman_to_the_users_own_containers(tmp_path, monkeypatch, name: str) -> None:
     monkeypatch.setenv(name, "the user's")
     monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path))
-    inherited = command.run(["env"], deadline=10, env=podman.environment(tmp_path)).stdout
+    machine = replace(podman.detect(), runtimes=("runc",))
+    inherited = command.run(["env"], deadline=10, env=podman.environment(tmp_path, machine=machine)).stdout
     assert f"\n{name}=" not in f"\n{inherited}"

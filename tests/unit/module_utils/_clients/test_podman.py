@@ -47,7 +47,8 @@ def test_two_data_folders_never_share_what_runs() -> None:
 
 
 def test_two_data_folders_have_two_configurations(tmp_path: Path) -> None:
-    files = {podman.environment(tmp_path, {"XDG_DATA_HOME": str(tmp_path / name)}, POOR)["CONTAINERS_CONF"] for name in ("one", "two")}
+    homes = [{"HOME": str(tmp_path), "XDG_DATA_HOME": str(tmp_path / name)} for name in ("one", "two")]
+    files = {podman.environment(tmp_path, env, POOR)["CONTAINERS_CONF"] for env in homes}
     assert len(files) == 2
 
 
@@ -76,7 +77,7 @@ def test_images_do_not_inherit_the_setgid_bit_of_the_users_folders(tmp_path: Pat
     tmp_path.chmod(0o2755)
     overlay.mkdir(parents=True)
     assert overlay.stat().st_mode & stat.S_ISGID
-    podman.environment(tmp_path, {"XDG_DATA_HOME": str(tmp_path)}, POOR)
+    podman.environment(tmp_path, {"HOME": str(tmp_path), "XDG_DATA_HOME": str(tmp_path)}, POOR)
     (overlay / "layer").mkdir()
     assert not (overlay / "layer").stat().st_mode & stat.S_ISGID
 
@@ -102,7 +103,7 @@ def test_the_machine_is_looked_at(tmp_path: Path, files: list[str], cgroup: str)
 
 
 def test_files_are_written_once(tmp_path: Path) -> None:
-    env = {"XDG_DATA_HOME": str(tmp_path / "data")}
+    env = {"HOME": str(tmp_path), "XDG_DATA_HOME": str(tmp_path / "data")}
     first = podman.environment(tmp_path, env, POOR)
     folder = Path(first["CONTAINERS_CONF"]).parent
     written = {path.name: path.stat().st_ino for path in folder.iterdir()}

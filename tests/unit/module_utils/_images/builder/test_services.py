@@ -33,6 +33,12 @@ def fake() -> Iterator[FakeRegistry]:
         yield running
 
 
+@pytest.fixture(autouse=True)
+def able_machine(monkeypatch: pytest.MonkeyPatch) -> None:
+    """No real buildah runs here, so this machine need not be able to build."""
+    monkeypatch.setattr(services.ability, "require", lambda _cache: None)
+
+
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
     folder = tmp_path / "hello"

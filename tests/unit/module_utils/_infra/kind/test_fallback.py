@@ -13,7 +13,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import CommandFailed, NotReady
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
-from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import cluster, config, host, node_image, record, work
+from ansible_collections.slipway.platform.plugins.module_utils._infra.kind import cluster, config, node_image, record, work
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.model import Request
 from ansible_collections.slipway.platform.plugins.module_utils._infra.kind.plan import record_of
 from support.playbooks import HERE, ansible_playbook
@@ -41,8 +41,6 @@ class World:
         self.request = Request("present", wanted, *paths, None, (), folder / "audit.yaml", folder, 1, has_fallback=True)
         for name in (*STEPS, "update_pod_network"):
             monkeypatch.setattr(work.Work, name, lambda _work, *_, name=name, **__: self.step(name))
-        for name in ("raise_limit", "weigh_containers"):
-            monkeypatch.setattr(host, name, bool)
 
     def step(self, name):
         if name == "_create":
