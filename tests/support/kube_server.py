@@ -13,6 +13,7 @@ import http.client
 import json
 import secrets
 import shlex
+import shutil
 import socket
 import ssl
 import subprocess
@@ -259,7 +260,8 @@ class Server:
         tokens = [f"{self._tokens[user]},{user},{user},{group}\n" for user, group in users.items()]
         (self._folder / "tokens").write_text("".join([*tokens, f"{self._tokens[NOBODY]},{NOBODY},{NOBODY}\n"]))
         self._ca = root.pem.decode()
-        etcd, api_server = (shlex.quote(str(each)) for each in (packaged("etcd"), packaged("kubernetes-server", "kube-apiserver")))
+        etcd = shlex.quote(str(packaged("etcd" if shutil.which("apt-get") else "etcd-3.4", "etcd")))
+        api_server = shlex.quote(str(packaged("kubernetes-server", "kube-apiserver")))
         # The shell's input ends with this process, however that ends. If one of the three ends, all do.
         script = f"""
             {etcd} {_ETCD} &

@@ -62,6 +62,12 @@ PACKAGES: dict[str, Conda | Debian] = {
     "containerd": Debian("containerd", "1.7.24", ("containerd", "containerd-shim-runc-v2", "ctr")),
     "coredns": Conda("coredns-1.8.4-ha8f183a_0.tar.bz2", "c08a38880c25d4e5ac2be81f308530d3be55a25b7ee6cbeea67552a449273c7e", ("coredns",)),
     "etcd": Debian("etcd-server", "3.5.16", ("etcd",)),
+    # Only tests run it, where apt is missing: it is too old for a cluster.
+    "etcd-3.4": Conda(
+        "etcd-3.4.16-ha8f183a_0.tar.bz2",
+        "0ecaf7feef2caa0eb0d9f7fb5054c40a54d269167020ec870f8697617361e8a4",
+        ("etcd",),
+    ),
     "flux": Conda("flux-2.8.8-hfc2019e_0.conda", "12cb961cfdf5d6b0db0c5472780fcb8c97df02be05c31da5e52c8fc766b88e5b", ("flux",)),
     "grype": Conda("grype-0.110.0-h643be8f_0.conda", "6901a174c51b9d07c17612e4c6ceea8e58dc56edbe429b895bc8be25d89f3af8", ("grype",)),
     "helm": Conda("kubernetes-helm-3.19.0-h519d9b9_0.conda", "fe3c66055645592d83f85603ad03392cb1df5fa205786f6b3dd5e8548009a899", ("helm",)),
