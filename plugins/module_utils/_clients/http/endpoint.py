@@ -15,6 +15,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MIB
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import verifying
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.heads import FinalResponse
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.proxies import credentials, proxy_of
 
@@ -64,7 +65,7 @@ class HttpEndpoint:
         self._host = parts.hostname or ""
         self._grpc, secure = parts.scheme == GRPC, parts.scheme in ("https", GRPC)
         self._port = parts.port or (443 if secure else 80)
-        self._context = ssl.create_default_context(cafile=str(ca_file) if ca_file else None) if secure else None
+        self._context = verifying.context(str(ca_file) if ca_file else None) if secure else None
         if self._context and ca:
             self._context.load_verify_locations(cadata=ca)
         self._tunnel = tunnel

@@ -24,7 +24,7 @@ from urllib.parse import urlsplit
 from ansible_collections.slipway.platform.plugins.module_utils._base import fence
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import MANIFEST
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http import proxies, reasons, urls
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import proxies, reasons, urls, verifying
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.messages import Body, Request, Response, Sink
 
 CHUNK = 1 << 20
@@ -44,7 +44,7 @@ def trust(ca_file: Path | None, machine: bool = True, onto: ssl.SSLContext | Non
 
     ``onto``: add the file to this context instead.
     """
-    context = onto or (ssl.create_default_context() if machine else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+    context = onto or (verifying.context() if machine else ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
     if ca_file:
         try:
             context.load_verify_locations(str(ca_file))

@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput, Missing
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KUBECONFIG, read_file
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import verifying
 from ansible_collections.slipway.platform.plugins.module_utils._clients.http.proxies import proxy_of
 
 try:
@@ -88,7 +89,7 @@ def _proxy(server: str) -> str | None:
 def _tls(configuration: Any) -> ssl.SSLContext | None:
     if urlsplit(configuration.host).scheme != "https":
         return None
-    context = ssl.create_default_context(cafile=configuration.ssl_ca_cert)
+    context = verifying.context(configuration.ssl_ca_cert)
     if not configuration.verify_ssl:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE

@@ -7,7 +7,6 @@ from __future__ import annotations
 import http.client
 import os
 import re
-import ssl
 from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import quote, urlsplit
@@ -15,7 +14,7 @@ from urllib.parse import quote, urlsplit
 from ansible_collections.slipway.platform.plugins.module_utils._base import input_files
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Denied, InvalidInput, Unreachable
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import CREDENTIALS, read_json
-from ansible_collections.slipway.platform.plugins.module_utils._clients.http import proxies
+from ansible_collections.slipway.platform.plugins.module_utils._clients.http import proxies, verifying
 from ansible_collections.slipway.platform.plugins.module_utils._clients.vault.settings import APPROLE, OIDC, TOKEN, Settings
 
 _VARIABLES = {TOKEN: "VAULT_TOKEN", APPROLE: "VAULT_SECRET_ID", OIDC: "VAULT_ID_TOKEN"}
@@ -71,7 +70,7 @@ def _in_file(method: str, path: Path, option: str) -> Credential | None:
 def _of_github(audience: str) -> str:
     """GitHub's tokens last five minutes, so each login asks for a new one."""
     url = urlsplit(os.environ[_GITHUB_URL])
-    connection = proxies.connect(url.netloc, ssl.create_default_context(), 20, 8192)
+    connection = proxies.connect(url.netloc, verifying.context(), 20, 8192)
     try:
         target = f"{url.path}?{url.query}&audience={quote(audience, safe='')}"
         connection.request("GET", target, headers={"Authorization": f"Bearer {os.environ.get(_GITHUB_BEARER, '')}"})
