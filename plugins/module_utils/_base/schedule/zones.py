@@ -34,7 +34,8 @@ def zone(name: str) -> ZoneInfo:
     try:
         return ZoneInfo(name)
     except (zoneinfo.ZoneInfoNotFoundError, ValueError, OSError):
-        known = zoneinfo.available_timezones()
+        # Some machines list files of their own among them, such as localtime.
+        known = {listed for listed in zoneinfo.available_timezones() if listed[0].isupper()}
     if not known:
         raise Missing("this machine has no time zone data; install it with: pip install tzdata", package="tzdata")
     near = _nearest(name, known)
