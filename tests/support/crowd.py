@@ -128,8 +128,10 @@ class Crowd:
 
     def _some(self, count, share):
         """Draw from the binomial distribution."""
-        if share <= 0 or share >= 1:
-            return count if share > 0 else 0
+        if share < 1e-300:  # the division below would overflow
+            return 0
+        if share >= 1:
+            return count
         if share > 0.5:
             return count - self._some(count, 1 - share)
         if count * share > 50:

@@ -216,6 +216,7 @@ def test_a_disk_that_fills_up_outside_of_a_step_is_named(
     folder: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    monkeypatch.setattr(buildah.Recipe, "program", "buildah")
     monkeypatch.setattr(services, "workspace", lambda *_: Path("/dev/full").write_text("x"))
     with pytest.raises(
         CommandFailed,
