@@ -68,9 +68,9 @@ class VisitingAction(CoreAction):
         if self._is_remote() and "ansible_playbook_python" in str(variables.get("ansible_python_interpreter")):
             variables = variables | {"ansible_python_interpreter": "auto_silent"}
         given, self._task.environment = self._task.environment, []
-        result: dict[str, Any]  # newer versions of ansible-core declare its values as objects
         try:
-            result = self._execute_module(module_name=_MODULE, module_args=arguments, task_vars=variables)
+            # Newer versions of ansible-core declare its values as objects.
+            result: Any = self._execute_module(module_name=_MODULE, module_args=arguments, task_vars=variables)
         except AnsibleConnectionFailure as error:
             self._forget_temporary_folder()
             raise Unreachable(_short(error.message or str(error))) from None
