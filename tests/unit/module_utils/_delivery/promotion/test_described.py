@@ -115,6 +115,23 @@ def test_stored_descriptions_open_and_keep_their_hash(tmp_path):
     assert after.keys() == before.keys(), "earlier releases refuse other fields"
 
 
+@pytest.mark.parametrize("spelling", ["state", "playbooks/../state", "playbooks/.././state/", "link/state"])
+def test_a_description_stays_in_the_state_folder_however_that_is_spelt(tmp_path, spelling):
+    (tmp_path / "playbooks").mkdir()
+    (tmp_path / "link").symlink_to(tmp_path)
+    documents = json.loads((CHECKOUT / "tests/fixtures/stored/services-1.json").read_text())
+    description_store.put(tmp_path / spelling, {name: text.encode() for name, text in documents.items()})
+    kept = description_store.Kept(None, tmp_path / spelling)
+    [entry] = kept.entries
+    assert kept.source(entry).resolve().is_relative_to(tmp_path / "state")
+
+    escaping = Description("score.yaml", {"score.yaml": b"", "../beside": b""})
+    escaping_entry = replace(entry, description=escaping.name, order=2.0)
+    kept.add([escaping_entry], [escaping])
+    with pytest.raises(SlipwayError, match="outside its folder"):
+        kept.source(escaping_entry)
+
+
 @pytest.mark.parametrize(
     "content",
     [
