@@ -267,7 +267,7 @@ suites:
   kind-pulled:
     command: pytest -q --numprocesses=0 --exitfirst tests/pulled_image
     cleanup: ansible-playbook -i localhost, -c local tests/pulled_image/cluster.yml -e kind_state=absent
-    cost: 62 # measured
+    cost: 160
 
   # --- whole environments
   # site.yml gives every role other inputs than its scenario does, so a later scenario would not find what it needs.
