@@ -87,7 +87,7 @@ NOT_WANTED = {
     "the gateway is a load balancer, and stays": [f"slipway.platform.ingress : {name}.yml" for name in ("definitions", "acme", "absent", "dns/absent")],
     "the machine's cache has them": ["slipway.platform.secrets : Download the External Secrets definitions"],
     "no service asks for a login": ["slipway.platform.ingress : login.yml"],
-    "the sample services build their images": ["slipway.platform.image : import.yml"],
+    "the sample services build their images": ["slipway.platform.image : import.yml", "ready_images.yml"],
     "no key that signs is named": [
         "slipway.platform.image : sign.yml",
         "slipway.platform.release : deployed.yml",
