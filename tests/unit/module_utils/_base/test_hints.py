@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import shlex
 from pathlib import Path
 
 import pytest
@@ -11,6 +12,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.hints impor
 from support.playbooks import ansible_playbook
 from support.tree import CHECKOUT
 
+VERIFY = shlex.quote(f"{CHECKOUT}/playbooks/verify.yml")
 SETTINGS = """
 all:
   hosts: {localhost: {ansible_connection: local}}
@@ -23,7 +25,7 @@ all:
     [
         (CHECKOUT, [CHECKOUT / "local"], "site", "site.yml -i local"),
         (CHECKOUT, [CHECKOUT / "local"], "verify", "playbooks/verify.yml -i local"),
-        (CHECKOUT / "docs", ["one,two"], "verify", f"{CHECKOUT}/playbooks/verify.yml -i one,two"),
+        (CHECKOUT / "docs", ["one,two"], "verify", f"{VERIFY} -i one,two"),
         (CHECKOUT, [CHECKOUT / "a b", "/etc/hosts.yml"], "site", "site.yml -i 'a b' -i /etc/hosts.yml"),
         (CHECKOUT, [], "site", "site.yml"),
     ],

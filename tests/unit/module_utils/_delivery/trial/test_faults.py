@@ -107,7 +107,8 @@ def test_no_mount_hides_the_files_of_the_image(sight, owner, mode, settings, han
 
 
 def test_the_script_describes_the_folders_of_an_image(sight, tmp_path):
-    (tmp_path / "kept").mkdir(0o750)
+    (tmp_path / "kept").mkdir()
+    (tmp_path / "kept").chmod(0o750)
     (tmp_path / "kept/.gitkeep").touch()
     (tmp_path / "code here").mkdir()
     (tmp_path / "code here/main.py").touch()
