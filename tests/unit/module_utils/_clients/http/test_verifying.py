@@ -63,12 +63,11 @@ def strict_python(monkeypatch):
     monkeypatch.setattr(ssl, "create_default_context", as_in_3_13)
 
 
-@pytest.mark.parametrize("connect", [as_cluster, as_registry, as_gateway])
-@pytest.mark.parametrize("flaw", SERVERS)
-def test_only_a_real_flaw_stops_a_connection(tmp_path, connect, flaw):
-    (tmp_path / "ca.crt").write_bytes(OLD_CA.pem)
-    (tmp_path / "server.pem").write_bytes(SERVERS[flaw].key_pem + SERVERS[flaw].pem)
-    context, cage = tls_zoo.context(tmp_path / "server.pem"), tls_zoo.Cage()
+def refusal(folder, connect, trusted, server):
+    """Return the reason why a client that trusts this CA refuses this server, or ""."""
+    (folder / "ca.crt").write_bytes(trusted.pem)
+    (folder / "server.pem").write_bytes(server.key_pem + server.pem)
+    context, cage = tls_zoo.context(folder / "server.pem"), tls_zoo.Cage()
 
     def answer(connection):
         with context.wrap_socket(connection, server_side=True) as secured:
@@ -76,10 +75,24 @@ def test_only_a_real_flaw_stops_a_connection(tmp_path, connect, flaw):
             secured.sendall(b"HTTP/1.1 204 No Content\r\n\r\n")
 
     cage.add("server", answer)
-    refusal = ""
     with cage.open():
         try:
-            connect(tmp_path / "ca.crt", cage.ports["server"])
+            connect(folder / "ca.crt", cage.ports["server"])
         except OSError as error:
-            refusal = str(error)
-    assert flaw in refusal if flaw else not refusal
+            return str(error)
+    return ""
+
+
+@pytest.mark.parametrize("connect", [as_cluster, as_registry, as_gateway])
+@pytest.mark.parametrize("flaw", SERVERS)
+def test_only_a_real_flaw_stops_a_connection(tmp_path, connect, flaw):
+    reason = refusal(tmp_path, connect, OLD_CA, SERVERS[flaw])
+    assert flaw in reason if flaw else not reason
+
+
+@pytest.mark.parametrize("connect", [as_cluster, as_registry, as_gateway])
+def test_an_intermediate_ca_vouches_for_its_own_servers_alone(tmp_path, connect):
+    intermediate = pki.authority("Issuing", OLD_CA, **VALID)
+    server = pki.issue("server", intermediate, names=["127.0.0.1"], **VALID)
+    assert refusal(tmp_path, connect, intermediate, server) == ""
+    assert "local issuer" in refusal(tmp_path, connect, intermediate, SERVERS[""])
