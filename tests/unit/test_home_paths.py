@@ -31,6 +31,10 @@ def test_playbooks_get_the_same_values_as_for_the_full_path(home: Path, setting:
     assert short.of("[slipway, __promotion]") == full.of("[slipway, __promotion]")
 
 
+def test_playbooks_get_the_gitops_repository_in_full(home: Path) -> None:
+    assert Environment("local", slipway_tree={"path": "~/config"}).of("slipway.tree.path") == f"{home}/config"
+
+
 def test_roles_get_the_state_folder_in_full(home: Path) -> None:
     inputs = Environment("local", slipway_state_dir="~/state").inputs("kind")
     assert inputs["kind_kubeconfig"] == f"{home}/state/kubeconfig"

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import Conflict, InvalidInput, SlipwayError
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.findings import Coverage, Finding, Verdict, attention
 from ansible_collections.slipway.platform.plugins.module_utils._base.hints import Started
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Passing, Progress
@@ -125,7 +126,7 @@ def tree_info(params: dict[str, Any], check_mode: bool, progress: Progress, star
     """Compare what is committed with what runs, until all services have arrived, one of them can't, or the time is over."""
     params = plain(params, "options")
     puller = Puller.of(params["tree"], params["environment"], "", params["namespace"])
-    place = (started.folder / Path(params["tree"].get("path") or "").expanduser() / params["environment"]).resolve()
+    place = (started.folder / in_full(params["tree"].get("path") or "") / params["environment"]).resolve()
     recorded, services = {name: each["image"] for name, each in params["recorded"].items()}, params["services"]
     for waited in clock.poll(params["wait"], _POLL_SECONDS):
         try:
@@ -175,7 +176,7 @@ def _root(here: Path, path: str, environment: str, state: str | None) -> Path:
         raise InvalidInput("name the folder for the manifests, such as a clone of your repository: -e path=../cluster-config")
     if not _ENVIRONMENT.fullmatch(environment):
         raise InvalidInput(f"environment is {environment!r}, which can't be the name of a folder: write letters, digits and -")
-    root = (here / path).resolve()
+    root = (here / in_full(path)).resolve()
     if not root.is_dir():
         reason = "is not a folder" if root.exists() else "does not exist"
         raise InvalidInput(f"{root} {reason}: name an existing folder, such as a clone of your repository", path=str(root))

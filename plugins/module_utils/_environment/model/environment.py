@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._clients.k8s.labels import COMPONENT, NAME
 from ansible_collections.slipway.platform.plugins.module_utils._data.secrets import stores
 from ansible_collections.slipway.platform.plugins.module_utils._data.servers.types import SERVERS
@@ -285,7 +286,9 @@ class Environment:
     def tree(self) -> dict[str, Any]:
         """The place for the manifests of a cluster that pulls them. Empty if runs apply them."""
         tree = self.settings.slipway_tree
-        return {**tree, "state_dir": self.settings.slipway_state_dir} if tree.get("path") else {}
+        if not tree.get("path"):
+            return {}
+        return {**tree, "path": in_full(tree["path"]), "state_dir": self.settings.slipway_state_dir}
 
     @property
     def repositories(self) -> list[str]:
