@@ -37,7 +37,7 @@ def is_foreign(target: str) -> bool:
 def runs_on(image: str, node: str) -> bool:
     """Compare the platform of an image, such as linux/arm64, with the architecture of a node."""
     accepted = (node, *_ALSO_RUNS.get(node, ()))
-    return any(image == f"{LINUX}/{name}" for name in accepted)
+    return any(image.lower() == f"{LINUX}/{name}" for name in accepted)
 
 
 def is_misfit(offered: Sequence[str], nodes: Sequence[str]) -> bool:

@@ -64,13 +64,17 @@ def test_an_image_needs_a_platform_of_some_node(registry: FakeRegistry, tmp_path
 
 @pytest.mark.parametrize(
     ("told", "node", "other"),
-    [("x86_64", "amd64", "arm64"), ("386", "amd64", "arm64"), ("aarch64", "arm64", "amd64"), ("arm", "arm64", "amd64")],
+    [
+        *((told, "amd64", "arm64") for told in ("x86_64", "386", "AMD64")),
+        *((told, "arm64", "amd64") for told in ("aarch64", "arm")),
+    ],
 )
 def test_a_node_takes_other_spellings_and_32_bits(registry: FakeRegistry, tmp_path: Path, told, node, other) -> None:
-    push(registry, f"for-{told}", [f"linux/{told}"])
-    assert [*check(registry, tmp_path, f"for-{told}:1", architectures=[node]).platforms.values()] == [[f"linux/{told}"]]
+    repository = f"for-{told.lower()}"
+    push(registry, repository, [f"linux/{told}"])
+    assert [*check(registry, tmp_path, f"{repository}:1", architectures=[node]).platforms.values()] == [[f"linux/{told}"]]
     with pytest.raises(InvalidInput, match=f"the nodes are {other}"):
-        check(registry, tmp_path, f"for-{told}:1", architectures=[other])
+        check(registry, tmp_path, f"{repository}:1", architectures=[other])
 
 
 def test_unknown_platforms_are_no_misfit(registry: FakeRegistry, tmp_path: Path) -> None:
