@@ -22,12 +22,12 @@ unexport PYTHONDONTWRITEBYTECODE
 
 # If this machine can't do a job itself, make runs in the toolbox instead. MAKEFLAGS carries the variables there.
 # Before version 4.4, make gives $(shell) no variable of its command line.
-ANSWERS := SLIPWAY_TOOLBOX='$(SLIPWAY_TOOLBOX)' SLIPWAY_TOOLBOX_ENGINE='$(SLIPWAY_TOOLBOX_ENGINE)'
-TOOLBOX := /bin/sh .devcontainer/toolbox/host.sh
-ifeq ($(shell $(ANSWERS) $(TOOLBOX) --takes make $(MAKECMDGOALS) $(filter --check,$(ARGS)) && echo yes),yes)
+_ANSWERS := SLIPWAY_TOOLBOX='$(SLIPWAY_TOOLBOX)' SLIPWAY_TOOLBOX_ENGINE='$(SLIPWAY_TOOLBOX_ENGINE)'
+_TOOLBOX := /bin/sh .devcontainer/toolbox/host.sh
+ifeq ($(shell $(_ANSWERS) $(_TOOLBOX) --takes make $(MAKECMDGOALS) $(filter --check,$(ARGS)) && echo yes),yes)
   .PHONY: in-toolbox $(MAKECMDGOALS)
   $(MAKECMDGOALS): in-toolbox ; @:
-  in-toolbox: ; @exec $(TOOLBOX) make $(MAKECMDGOALS)
+  in-toolbox: ; @exec $(_TOOLBOX) make $(MAKECMDGOALS)
 else
 
 .PHONY: help

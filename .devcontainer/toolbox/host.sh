@@ -398,14 +398,19 @@ find_variables() {
             say "SLIPWAY_TOOLBOX_ENV names a variable that is not set" # it may be a value
         elif is_unseen_path "$value"; then
             say "the toolbox gets $variable, but not the files that it names" \
-                "name a single file by its absolute path, or its folder in SLIPWAY_TOOLBOX_FOLDERS"
+                "name a single, readable file by its absolute path, or its folder in SLIPWAY_TOOLBOX_FOLDERS"
         fi
     done
 }
 
-# Tell whether a value is a folder, a list of files or a relative path that the toolbox does not see.
+# Tell whether a value is a folder, a list, a relative path or an unreadable file that the toolbox does not see.
 is_unseen_path() {
-    case $1 in /*) [ ! -f "$1" ] || return 1 ;; */*) ;; *) return 1 ;; esac
+    case $1 in
+        /*) [ ! -f "$1" ] || [ ! -r "$1" ] || return 1 ;;
+        \~/*) return 0 ;;
+        */*) ;;
+        *) return 1 ;;
+    esac
     first=${1%%:*}
     [ -e "$first" ] || return 1
     [ -d "$first" ] || first=$(dirname -- "$first")

@@ -216,6 +216,7 @@ def test_a_port_that_only_ansible_can_tell_is_named(host: Host, value: str) -> N
         ("DOCKER_HOST", "ssh://builder", "names another machine"),
         ("https_proxy", "http://127.0.0.1:3128", "names them: https_proxy"),
         ("NAMED", "../bin", "gets NAMED, but not the files"),
+        ("NAMED", "~/.kube/config", "gets NAMED, but not the files"),
         ("NAMED", "/bin/sh:/bin/ls", "gets NAMED, but not the files"),
     ],
 )
