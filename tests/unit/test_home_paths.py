@@ -8,7 +8,9 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.answers.asking import Gateway
+from ansible_collections.slipway.platform.plugins.module_utils._images.builder import task as builder
 from ansible_collections.slipway.platform.plugins.module_utils._infra.oidc import provider
 from support import pki
 from support.environments import PLAYBOOKS, Environment
@@ -57,3 +59,8 @@ def test_checks_and_probes_trust_the_ca_of_the_gateway(home: Path) -> None:
 
 def test_check_mode_finds_a_persons_own_helm(home: Path) -> None:
     assert variable("charts", "__charts_helm", charts_helm="~/helm") == f"{home}/helm"
+
+
+def test_the_job_that_builds_looks_for_its_order_there(home: Path) -> None:
+    with pytest.raises(InvalidInput, match=f"^{re.escape(str(home))}/images/order/"):
+        builder.image_order({"project_dir": str(home / "shop"), "path": "~/images"}, False, print)

@@ -10,6 +10,7 @@ from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import build_cache
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
+from ansible_collections.slipway.platform.plugins.module_utils._base.files import in_full
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import Progress
 from ansible_collections.slipway.platform.plugins.module_utils._clients import podman
 from ansible_collections.slipway.platform.plugins.module_utils._clients.aws.options import connect
@@ -30,14 +31,14 @@ def image_build(params: dict[str, Any], check_mode: bool, progress: Progress) ->
     if params.get("order_dir") and params.get("built_dir"):
         raise InvalidInput("order_dir and built_dir belong to different jobs: set only one of them")
     if params.get("order_dir"):
-        return handover.order(request, params, request.project / params["order_dir"])
-    supply = handover.taken(request.project / params["built_dir"]) if params.get("built_dir") else None
+        return handover.order(request, params, request.project / in_full(params["order_dir"]))
+    supply = handover.taken(request.project / in_full(params["built_dir"])) if params.get("built_dir") else None
     return services.ensure(request, supply).sorted_for_signing(signs_dirty)
 
 
 def image_order(params: dict[str, Any], check_mode: bool, progress: Progress) -> handover.Filled:
     project = Path(params["project_dir"])
-    folder = project / params["path"]
+    folder = project / in_full(params["path"])
     return handover.fill(_request(handover.ordered(folder, project), check_mode, progress), folder)
 
 
