@@ -304,6 +304,8 @@ is_in_repository() {
     ! is_listed "$top" "$OWN_FOLDERS" && ! git -C "$project" check-ignore --quiet slipway
 }
 
+swap_colons_and_lines() { LC_ALL=C tr ':\n' '\n:'; }
+
 # The project, or the repository that has it. Each folder has the same path inside.
 find_folders() {
     shared=
@@ -312,7 +314,8 @@ find_folders() {
         share "$(cd "$project" && physical "$(git rev-parse --git-common-dir)")" # a worktree has it elsewhere
     fi
     share "$project"
-    left=${SLIPWAY_TOOLBOX_FOLDERS:-}:
+    # Sorted, so that another order does not replace the container. A path may have a line break, but no colon.
+    left=$(printf '%s:' "${SLIPWAY_TOOLBOX_FOLDERS:-}" | swap_colons_and_lines | LC_ALL=C sort | swap_colons_and_lines)
     while [ -n "$left" ]; do
         folder=${left%%:*} left=${left#*:}
         [ -n "$folder" ] || continue

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import csv
+import itertools
 import os
 import pty
 import random
@@ -281,6 +282,17 @@ def test_a_folder_that_takes_the_place_of_a_renamed_one_gets_mounted(tmp_path: P
 
     assert "its data stays" in host.runs("true", **further).stderr
     assert (len(host.calls("create")), host.calls("volume")) == (2, [])
+
+
+def test_another_order_of_the_folders_keeps_the_container(host: Host) -> None:
+    folders = ["services", "services/cart", "services 2"]
+    for folder in folders:
+        (host.home / folder).mkdir()
+    for order in itertools.permutations(folders):
+        assert host.runs("true", SLIPWAY_TOOLBOX_FOLDERS=":".join(f"~/{folder}" for folder in order)).returncode == 0
+    sources = [mount[0] for mount in csv.reader(host.option("--mount"))]
+    assert sources == [f"source={host.home / folder}" for folder in ("shop", "services", "services 2")]
+    assert len(host.calls("create")) == 1
 
 
 ANSIBLE, BUILDER = ("python3", "ansible-playbook"), ("apt-get", "buildah", "mmdebstrap")
