@@ -71,8 +71,7 @@ class Simulator:
         regions: Iterable[str] = (),
         log: Path | None = None,
     ) -> None:
-        self.world = World(clock or ScaledClock(), account_id)
-        self.regions = frozenset(regions) or models.regions()
+        self.world = World(clock or ScaledClock(), account_id, frozenset(regions) or models.regions())
         self.backends = dict(BACKENDS)
         self.record = record.Record(log)
         self.faults: list[Fault] = []
@@ -146,7 +145,7 @@ class Simulator:
             return answers.expired(found)
         if "UNKNOWN" in found.access_key:
             return answers.unrecognized(found)
-        if found.region not in self.regions | {models.GLOBAL}:
+        if found.region not in self.world.regions | {models.GLOBAL}:
             return answers.elsewhere(found)
         if found.operation is None:
             self._violate("unimplemented", found, [("", "is no operation that botocore's models know")])

@@ -14,11 +14,12 @@ State = TypeVar("State")
 
 
 class World:
-    """A simulated AWS: its clock, its account, and the state of our own backends. ``reset`` clears the state."""
+    """A simulated AWS: its clock, account and regions, and the state of our own backends. ``reset`` clears the state."""
 
-    def __init__(self, clock: Clock, account_id: str) -> None:
+    def __init__(self, clock: Clock, account_id: str, regions: frozenset[str]) -> None:
         self.clock = clock
         self.account_id = account_id
+        self.regions = regions
         self._states: dict[tuple[type[Any], str, str], Any] = {}
 
     def state(self, kind: type[State], account_id: str, region: str) -> State:

@@ -11,7 +11,6 @@ from typing import Any
 
 from moto.core.responses import ActionResult
 from moto.ec2 import utils
-from moto.utilities.utils import get_partition
 
 from simulator.corrections.network import Network
 
@@ -44,9 +43,9 @@ utils.is_filter_matching = _matches_any
 
 class Ec2(Network):
     def describe_regions(self) -> ActionResult:
-        """List the regions that are enabled for the account (EC2 API reference). moto adds those of all partitions."""
+        """List the regions that are enabled for the account (EC2 API reference). moto adds those that don't exist here."""
         regions = self.ec2_backend.describe_regions(self._get_param("RegionNames", []))
-        own = [region for region in regions if get_partition(region.name) == self.partition]
+        own = [region for region in regions if region.name in self.world.regions]
         enabled = [region for region in own if region.opt_in_status != "not-opted-in"]
         return ActionResult({"Regions": own if self._get_param("AllRegions") else enabled})
 

@@ -76,7 +76,7 @@ class ExternalSecrets:
         pods = [pod for pod in running if pod["metadata"]["namespace"] == account[0]]
         with self._simulator.lock:
             informed = self._pods.informed(pods, access.association(held, *account, now) is not None)
-        return stores.Operator(held, frozenset(self._simulator.regions), account, lambda space, name: cluster.get(_ACCOUNT, space, name), now, informed)
+        return stores.Operator(held, self._simulator.world.regions, account, lambda space, name: cluster.get(_ACCOUNT, space, name), now, informed)
 
     def _validate(self, cluster: Cluster, store: Object, operator: stores.Operator) -> list[str]:
         if not stores.is_managed(store):

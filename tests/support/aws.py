@@ -155,7 +155,7 @@ def running(
     aws = Aws(simulator, url, clock or ManualClock())
     simulator.reset()
     simulator.world.clock, simulator.world.account_id = aws.clock, account_id
-    simulator.regions = frozenset(regions) or models.regions()
+    simulator.world.regions = frozenset(regions) or models.regions()
     simulator.backends = {**BACKENDS, **(backends or {})}
     yield aws
     assert not aws.violations, "\n".join(map(str, aws.violations))

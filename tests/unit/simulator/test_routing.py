@@ -127,6 +127,7 @@ def test_regions() -> None:
     with running(regions=["eu-central-1"]) as aws:
         aws.client("eks").list_clusters()
         aws.client("iam", region_name="us-east-1").list_users()
+        assert [region["RegionName"] for region in aws.client("ec2").describe_regions()["Regions"]] == ["eu-central-1"]
         for service, method, code in (
             ("eks", "list_clusters", "InvalidSignatureException"),
             ("rds", "describe_db_instances", "SignatureDoesNotMatch"),

@@ -82,7 +82,7 @@ def test_clients_need_no_endpoint(world: World, service: str, options: dict[str,
         "secretsmanager": "list_secrets",
         "route53": "list_hosted_zones",
     }
-    world.simulator.regions |= {"us-gov-west-1"}
+    world.simulator.world.regions |= {"us-gov-west-1"}
     client = world.client(service, **options)
     getattr(client, calls[service])()
     call = world.simulator.record.calls[-1]
