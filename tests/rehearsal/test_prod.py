@@ -176,6 +176,13 @@ def aws(prod: Rehearsal, service: str, region: str = "eu-central-1") -> Any:
     return account.clients(state["url"], Path(state["credentials_file"]).read_text(), region)(service)
 
 
+def validation_records(acm: Any) -> set[str]:
+    arns = [summary["CertificateArn"] for summary in acm.list_certificates()["CertificateSummaryList"]]
+    certificates = [acm.describe_certificate(CertificateArn=arn)["Certificate"] for arn in arns]
+    domains = [domain for certificate in certificates for domain in certificate["DomainValidationOptions"]]
+    return {domain["ResourceRecord"]["Name"] for domain in domains}
+
+
 def instances(prod: Rehearsal) -> list[str]:
     return [each["DBInstanceIdentifier"] for each in aws(prod, "rds").describe_db_instances()["DBInstances"] if each["DBInstanceStatus"] != "deleting"]
 
@@ -370,8 +377,9 @@ def test_teardown_leaves_nothing(prod: Rehearsal) -> None:
     assert [each["VpcId"] for each in client("ec2").describe_vpcs()["Vpcs"] if not each["IsDefault"]] == []
     assert [each["RoleName"] for each in client("iam").list_roles()["Roles"] if each["RoleName"].startswith("slipway-prod")] == []
     zone = client("route53").list_hosted_zones()["HostedZones"][0]["Id"]
-    kept = {each["Type"] for each in client("route53").list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]}
-    assert kept == {"NS", "SOA"}, "the zone is the account's, the records were ours"
+    records = client("route53").list_resource_record_sets(HostedZoneId=zone)["ResourceRecordSets"]
+    kept = {record["Name"] for record in records if record["Type"] not in ("NS", "SOA")}
+    assert kept == validation_records(aws(prod, "acm")), "only the lost region's certificate still needs records"
     snapshots = [each["DBSnapshotIdentifier"] for each in client("rds").describe_db_snapshots(SnapshotType="manual")["DBSnapshots"]]
     assert [name for name in snapshots if "-point-" not in name] == ["slipway-prod-final"]
 
