@@ -62,7 +62,8 @@ def test_the_list_holds_exactly_the_promotions_that_can_still_pass(prod):
         assert {one["version"]: one["requester"] for one in prod.waiting()["promotions"]} == expected, turn
 
 
-def test_a_ready_image_that_no_node_runs_stops_the_run_at_its_start(prod):
+def test_a_ready_image_that_no_node_runs_stops_the_run_at_its_start(prod, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))  # the machine's may know the platforms already
     labels = {"kubernetes.io/os": "linux", "kubernetes.io/arch": "arm64"}
     node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "a", "labels": labels}}
     prod.kube.put("/api/v1/nodes/a", node)

@@ -144,6 +144,15 @@ class Environment:
         return {**{key: registry.get(key, "") for key in ("host", "ca_file", "auth_file")}, "aws_profile": self.settings.aws_profile}
 
     @property
+    def early_registry_access(self) -> dict[str, str]:
+        """Access for checks before the role registry. An existing registry answers although no run has a result yet."""
+        settings = self.settings
+        if settings.registry_provider != "existing":
+            return self.registry_access
+        files = {"ca_file": settings.registry_ca_file, "auth_file": settings.registry_auth_file}
+        return {**self.registry_access, "host": settings.registry_host, **files}
+
+    @property
     def registry(self) -> dict[str, str]:
         """Access for roles that also run images, whose nodes need the pull secret."""
         return {**self.registry_access, "pull_secret_file": self.results.of("registry").get("pull_secret_file", "")}

@@ -74,7 +74,9 @@ class PromotionSettings:
     @property
     def access(self) -> dict[str, str]:
         """The access to both registries. Without a file, those of the machine apply."""
-        own = self.environment.registry_access
+        return self._access_over(self.environment.registry_access)
+
+    def _access_over(self, own: Mapping[str, str]) -> dict[str, str]:
         return {
             "ca_file": self._first("promotion_ca_file", otherwise=own["ca_file"]) or "",
             "auth_file": self._first("promotion_auth_file", otherwise=own["auth_file"]) or "",
@@ -110,9 +112,9 @@ class PromotionSettings:
 
     def _ready_images(self) -> dict[str, Any]:
         """Return the options of ``image_fit_info``. They lead to the images that this run's import will take."""
-        environment, own = self.environment, dict(self.environment.registry_access)
+        environment, own = self.environment, dict(self.environment.early_registry_access)
         deployed = {"registry": own.pop("host"), "refresh": list(self.run.switches.refresh), **own}
-        promoted = {"registry": self.destination, "copied_from": self.source, **self.access}
+        promoted = {"registry": self.destination, "copied_from": self.source, **self._access_over(own)}
         return {
             "images": environment.ready_images,
             "architectures": architecture.of_nodes(environment),

@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model import architecture, machine
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.environment import Environment
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.needs import TAKES, Run, Switches
+from ansible_collections.slipway.platform.plugins.module_utils._environment.model.promotion_settings import PromotionSettings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.settings import Settings
 from ansible_collections.slipway.platform.plugins.module_utils._environment.model.view import view
 from ansible_collections.slipway.platform.plugins.module_utils._infra.state.results import Results
@@ -88,6 +89,15 @@ def test_a_run_that_brings_ready_images_compares_them_with_known_nodes(run, seen
     steps = view(environment, run, {}, lambda _playbook, **_variables: "")["opening"]
     assert steps["ready_images"] == is_checked
     assert steps["nodes"] or not is_checked
+
+
+@pytest.mark.parametrize("run", [Run(), Run(stage="promote")])
+@pytest.mark.parametrize("results", [{}, {"registry": {"host": "old", "ca_file": "/old.crt", "auth_file": "/old"}}])
+def test_ready_images_are_read_with_the_inventorys_ca_and_login(run, results) -> None:
+    given = REMOTE | {"registry_host": "own", "registry_ca_file": "/own.crt", "registry_auth_file": "/own.json"}
+    environment = Environment(Settings.read(given.get), Results(results), {}, {})
+    options = PromotionSettings(environment, run, given.get).view()["ready_images"]
+    assert (options["ca_file"], options["auth_file"]) == ("/own.crt", "/own.json")
 
 
 @pytest.mark.parametrize(
