@@ -19,7 +19,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.periods imp
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.approvals import Approvals
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import moment
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import inputs, next_steps, plan
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import glance, naming, obstacles, tasks
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import findings, glance, naming, obstacles, tasks
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.closed import ClosedGate, closed_gates, names_of
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Obstacle
@@ -236,7 +236,8 @@ class Shipment:
         denials = [gate for gate in waiting.gates if gate.is_denial and not gate.is_routine]
         if denials:
             head = f"{waiting.hop.target.name} has denied {waiting.hop.tag}, by: {names_of(denials)}."
-            self._end(PERSON, *self._plan(waiting), head, *self._commands(waiting, denials))
+            places = self._places_of_findings(waiting, denials)
+            self._end(PERSON, *self._plan(waiting), *places, head, *self._commands(waiting, denials))
         if self._gather_evidence(waiting):  # people should decide on a plan whose verdicts are current
             return
         for_people = [gate for gate in waiting.gates if not gate.opens_at]
@@ -360,6 +361,15 @@ class Shipment:
             return ()
         needs_only_approvers = all(gate.opens_at or gate.code == "quorum" for gate in waiting.gates)
         return glance.lines(waiting.saved) if needs_only_approvers else waiting.brief
+
+    def _places_of_findings(self, waiting: _Waiting, denials: Sequence[ClosedGate]) -> Sequence[str]:
+        """The scan's own table went into the report, so the screen lacks the lines to change."""
+        if not any(gate.code == "findings" for gate in denials):
+            return ()
+        session = self.runner.sessions[waiting.hop.source.name]
+        digests = {change.digest for change in waiting.saved.plan.changes}
+        lines = findings.places(session.project / session.note.home["state_dir"], digests)
+        return ["", *lines, ""] if lines else ()
 
     def _started(self, environment: str) -> Started:
         session = self.runner.sessions[environment]

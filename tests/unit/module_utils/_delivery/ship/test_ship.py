@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The decisions of ship, against environments in memory. test_playbooks.py has the real playbooks."""
 
+import json
 import random
 from concurrent.futures import Future
 from contextlib import contextmanager
-from dataclasses import replace
+from dataclasses import asdict, replace
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 
@@ -17,6 +18,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.timestamps 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates import policy
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import waiting
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion.plan import Change, Plan, Saved, State, document
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import VULNERABLE, Finding, Image
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship import obstacles
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.commit import Checkout, Commit
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.ship.obstacles import Needs
@@ -390,6 +392,44 @@ def test_a_denial_or_a_failed_check_is_left_to_a_person(world, capsys, verdict, 
     world.places["prod"].evidence["drill", ""] = world.now()
     assert (world.ship(wait=True), world.ended[-1]) == (2, ("stage", "scan"))
     assert said in capsys.readouterr().out
+
+
+def denied_for_findings(world, capsys, report):
+    """Return the words of each line that ship prints, if this is the report of the last scan in stage."""
+    world.verdict = ("attestations", "findings", "deny")
+    world.sessions["stage"].note = SimpleNamespace(home={"state_dir": "state"})
+    (world.folder / "state/reports").mkdir(parents=True)
+    if report is not None:
+        (world.folder / "state/reports/scan.json").write_text(report)
+    assert world.ship() == 2
+    said = capsys.readouterr().out
+    assert "prod has denied v1.0.0, by: attestations" in said
+    return [line.split() for line in said.splitlines()]
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_a_denial_for_findings_names_the_lines_to_change(world, capsys, seed):
+    chance = random.Random(seed)
+    blocking = Finding("CVE-2099-1", "high", "flask", fixed="2.0", version="1.0", file="shop/uv.lock", line=seed + 1)
+    unfixed = [Finding(f"CVE-2098-{number}", "critical", "libc", version="2", epss=chance.random(), file="Dockerfile", line=1) for number in range(seed * 3)]
+    findings = [*unfixed, blocking, replace(blocking, id="CVE-2097-1", file="")]
+    chance.shuffle(findings)
+    shipped = Image("shop", (), True, "commit-aaaaaaaaaaaa", VULNERABLE, findings=tuple(findings))
+    other = replace(shipped, digest="commit-bbbbbbbbbbbb", findings=(replace(blocking, id="CVE-2096-1"),))
+    report = json.dumps({"images": [asdict(image) for image in (other, shipped, shipped)]})
+
+    lines = denied_for_findings(world, capsys, report)
+
+    rows = [words for words in lines if words and words[0].startswith("CVE-")]
+    assert rows[0] == ["CVE-2099-1", "flask", "1.0", f"shop/uv.lock:{seed + 1}"]
+    assert {words[0] for words in rows[1:]} <= {finding.id for finding in unfixed}
+    left_out = sum(int(words[0]) for words in lines if words[1:3] == ["less", "urgent"])
+    assert (len(rows), len(rows) + left_out) == (min(len(unfixed) + 1, 10), len(unfixed) + 1)
+
+
+@pytest.mark.parametrize("report", [None, "", "[]", "{}", '{"images": []}', '{"images": [7]}'])
+def test_a_denial_for_findings_needs_no_report_of_a_scan(world, capsys, report):
+    assert ["VULNERABILITY", "PACKAGE", "WHERE"] not in denied_for_findings(world, capsys, report)
 
 
 def test_a_check_runs_nothing(world, capsys):
