@@ -172,7 +172,7 @@ def _told(params: Mapping[str, Any], result: Result, check_mode: bool, progress:
         folder = Path(params["path"])
         files.make_private_folder(folder)
         saved = {"time": result.time, "database": result.database, "sample": result.sample, "images": list(map(asdict, result.images))}
-        files.write(folder / "scan.json", json.dumps(saved), 0o644)
+        files.write(folder / report.JSON_FILE, json.dumps(saved), 0o644)
         files.write(folder / "scan.sarif", json.dumps(report.sarif(result.images, fetch.version("grype"), result.sample)), 0o644)
         progress(f"reports: {folder}/scan.json and scan.sarif")
     return result

@@ -14,13 +14,14 @@ from ansible_collections.slipway.platform.plugins.module_utils._base import tabl
 from ansible_collections.slipway.platform.plugins.module_utils._base.errors import SlipwayError
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import KEPT, read_json_file
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.model import Finding
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.report import saved_json
 
 _SHOWN = 10
 
 
 def places(state_dir: Path, digests: Collection[str]) -> list[str]:
     """Return a table of the most urgent findings of these images, from this machine's last scan of the environment."""
-    report = state_dir / "reports" / "scan.json"
+    report = saved_json(state_dir)
     try:
         placed = _placed_findings(report, digests)
     except (OSError, SlipwayError, KeyError, TypeError):  # another machine may have scanned; the gate has its reason

@@ -23,6 +23,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.gates.model import SKEW, Candidate, Facts, short
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.promotion import statements
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.release import admission
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.scan.report import saved_json
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.answer import Fact, configured, failed, guarded, passed_over, proven, unknown
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.records.sources import KEYS, Records, Service
 from ansible_collections.slipway.platform.plugins.module_utils._operations.audit.workloads import Workload
@@ -90,7 +91,7 @@ def _scan_of(records: Records, image: str, saved: _Scan | None) -> Iterator[Fact
 
 def _saved_scans(records: Records) -> dict[str, _Scan]:
     """Read the report of the last scan on this machine, which needs no key."""
-    path = records.folder / "reports" / "scan.json"
+    path = saved_json(records.folder)
     try:
         report = read_json_file(path, KEPT)
         return {one["image"]: _saved_scan(report, one) for one in report["images"]}
