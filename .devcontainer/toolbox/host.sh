@@ -290,9 +290,13 @@ FOLDERS
     return 1
 }
 
-share() {
+check_can_share() {
     case $1 in *"$NL"* | /) fail "the toolbox can't share / or a folder with a line break in its path" ;; esac
     ! is_listed "$1" "$OWN_FOLDERS" || fail "the toolbox has its own $1, so it can't share yours: use a folder in it"
+}
+
+share() {
+    check_can_share "$1"
     is_shared "$1" || shared=${shared:+$shared$NL}$1
 }
 
@@ -304,8 +308,6 @@ is_in_repository() {
     ! is_listed "$top" "$OWN_FOLDERS" && ! git -C "$project" check-ignore --quiet slipway
 }
 
-swap_colons_and_lines() { LC_ALL=C tr ':\n' '\n:'; }
-
 # The project, or the repository that has it. Each folder has the same path inside.
 find_folders() {
     shared=
@@ -314,16 +316,27 @@ find_folders() {
         share "$(cd "$project" && physical "$(git rev-parse --git-common-dir)")" # a worktree has it elsewhere
     fi
     share "$project"
-    # Sorted, so that another order does not replace the container. A path may have a line break, but no colon.
-    left=$(printf '%s:' "${SLIPWAY_TOOLBOX_FOLDERS:-}" | swap_colons_and_lines | LC_ALL=C sort | swap_colons_and_lines)
+    share_named_folders
+}
+
+# Resolved and then sorted, so that neither another spelling nor another order replaces the container.
+share_named_folders() {
+    resolved_folders=
+    left=${SLIPWAY_TOOLBOX_FOLDERS:-}:
     while [ -n "$left" ]; do
         folder=${left%%:*} left=${left#*:}
         [ -n "$folder" ] || continue
         case $folder in \~/*) folder=${HOME:-}${folder#?} ;; esac # in quotes, the shell leaves it
         resolved=$(cd "$project" && physical "$folder") ||
             fail "SLIPWAY_TOOLBOX_FOLDERS names $folder, which is no folder"
-        share "$resolved"
+        check_can_share "$resolved" # a line break would split it in the list
+        resolved_folders=$resolved_folders$resolved$NL
     done
+    while IFS= read -r folder; do
+        [ -z "$folder" ] || share "$folder"
+    done <<FOLDERS
+$(printf %s "$resolved_folders" | LC_ALL=C sort)
+FOLDERS
 }
 
 # Print the folder of a collection that is installed on this machine, so that both sides run the same code.

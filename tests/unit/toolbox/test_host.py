@@ -295,6 +295,23 @@ def test_another_order_of_the_folders_keeps_the_container(host: Host) -> None:
     assert len(host.calls("create")) == 1
 
 
+def test_another_spelling_of_the_folders_keeps_the_container(host: Host) -> None:
+    chance = random.Random(0)
+    folders = ["a", "a/in", "a-b", "b c"]
+    for folder in folders:
+        (host.home / folder).mkdir()
+    (host.home / "link").symlink_to(host.home)
+    for _ in range(8):
+        chance.shuffle(folders)
+        starts = chance.choices(["~/", "../", f"{host.home}//", "~/link/", "~/a/../"], k=len(folders))
+        ends = chance.choices(["", "/", "/."], k=len(folders))
+        spellings = map("".join, zip(starts, folders, ends, strict=True))
+        assert host.runs("true", SLIPWAY_TOOLBOX_FOLDERS=":".join(spellings)).returncode == 0
+    sources = [mount[0] for mount in csv.reader(host.option("--mount"))]
+    assert sources == [f"source={host.home / folder}" for folder in ("shop", "a", "a-b", "b c")]
+    assert len(host.calls("create")) == 1
+
+
 ANSIBLE, BUILDER = ("python3", "ansible-playbook"), ("apt-get", "buildah", "mmdebstrap")
 
 
