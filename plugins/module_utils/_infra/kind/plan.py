@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -79,13 +80,18 @@ def plan(request: Request, seen: Observed) -> Plan:
 
 
 def _comparable(value: Any, key: str = "") -> Any:
-    """Return a record without the parts that may differ: comments, and the tag of a node image that was built here, since the nodes are kept up to date."""
+    """Return a record without the parts that may differ.
+
+    Those are comments, the spelling of folders, and the tag of a node image that was built here: nodes are kept up to date.
+    """
     if isinstance(value, dict):
         return {name: _comparable(item, name) for name, item in value.items()}
     if isinstance(value, list):
         return [_comparable(item, key) for item in value]
     if isinstance(value, str) and key in _DOCUMENTS:
         return _meaning(value)
+    if key == "hostPath":
+        return os.path.realpath(value)
     if key == "image":
         return image_name.REPOSITORIES.get(image_name.origin(value), value)
     return value

@@ -69,6 +69,20 @@ def test_a_healthy_cluster_is_left_alone(request_: Request, healthy: Observed) -
     assert plan(request_, healthy) == Plan()
 
 
+@pytest.mark.parametrize("spelling", ["home/../state", "link/state", "home/../link/home/../state"])
+def test_another_spelling_of_the_state_folder_is_the_same_cluster(request_, healthy, tmp_path, spelling) -> None:
+    def with_state(folder: Path) -> Request:
+        return replace(request_, cluster=replace(request_.cluster, state=folder, volumes=folder / "volumes"))
+
+    (tmp_path / "home").mkdir()
+    (tmp_path / "link").symlink_to(tmp_path)
+    respelled = with_state(tmp_path / spelling)
+    assert plan(respelled, healthy) == Plan()
+    assert plan(request_, replace(healthy, record=healthy.record | record_of(respelled))) == Plan()
+    with pytest.raises(Conflict, match="hostPath"):
+        plan(with_state(tmp_path / f"{spelling}2"), healthy)
+
+
 def test_a_webhook_is_not_put_into_a_running_cluster(request_: Request, healthy: Observed, tmp_path: Path) -> None:
     (tmp_path / "webhook.yaml").write_text("kind: Config\n")
     wanted = replace(request_, cluster=replace(request_.cluster, token_webhook=True), token_webhook=tmp_path / "webhook.yaml")
