@@ -9,6 +9,7 @@ import threading
 from typing import Any
 
 import pytest
+from ansible_collections.slipway.platform.plugins.module_utils._clients.oci import turns
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.access import Access
 from ansible_collections.slipway.platform.plugins.module_utils._clients.oci.reference import Reference
 from ansible_collections.slipway.platform.plugins.module_utils._images.copy.model import Image, Promoted, Request
@@ -54,7 +55,11 @@ def test_requests_of_a_signed_image_to_another_registry() -> None:
         assert promoted.requests == fake.count() + other.count() <= 128
 
 
-def test_the_indexes_of_several_subjects_are_written_side_by_side() -> None:
+def test_the_indexes_of_several_subjects_are_written_side_by_side(tmp_path, monkeypatch) -> None:
+    # A hash of its name chooses a tag's lock file. With the random port in it, two tags would sometimes share one.
+    taken = turns.taken
+    monkeypatch.setattr(turns, "taken", lambda tagged_name: taken(tagged_name.partition("/")[2]))
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     together = threading.Barrier(4)
     with serve() as fake, serve() as other:
         _, subjects = signed(fake)
