@@ -86,6 +86,7 @@ def running(folder: Path, environ: dict[str, str] | None = None, **settings: Any
     with ExitStack() as stack:
         stack.enter_context(_process([resolver, *listen, "-defaultIPv6", ""], folder / "records.log", records))
         argv = [pebble, "-config", folder / "pebble.json", "-dnsserver", f"127.0.0.1:{dns}", "-strict"]
+        # Even at 0, pebble reuses a valid authorization in one order of 100. A test that needs a second challenge must deactivate the first.
         environment = {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0", "PEBBLE_AUTHZREUSE": "0", **(environ or {})}
         stack.enter_context(_process(argv, folder / "pebble.log", acme, environment))
         _wait(management, folder / "pebble.log")

@@ -64,13 +64,15 @@ class Orders:
             return None
         if kept.get("wanted") != self._wanted(leaf):
             return None
+        if self._has_failed(kept["url"]):
+            return None
         try:
-            order = self._read(kept["url"])
-        except (NotFound, InvalidInput, Conflict, Denied):
-            return None
-        if order.get("status") == "invalid":
-            return None
-        return self._complete(leaf, kept["url"], key)
+            return self._complete(leaf, kept["url"], key)
+        except InvalidInput:
+            # The CA may have looked for a proof after the earlier run withdrew it. Only a new order shows whether the name is at fault.
+            if self._has_failed(kept["url"]):
+                return None
+            raise
 
     def place(self, leaf: Leaf, replaces: str | None) -> Issued:
         """Place a new order and return its certificate. ``replaces``: renewal identifier of the previous certificate (RFC 9773 §5)."""
@@ -130,7 +132,8 @@ class Orders:
             return
         with self._solver.publish(proofs):
             for proof in proofs:
-                self._post(proof.challenge, {}, f"certificate {leaf.name}: start the validation of {proof.name}")
+                if not proof.started:  # a CA may refuse a second start
+                    self._post(proof.challenge, {}, f"certificate {leaf.name}: start the validation of {proof.name}")
             failed = [text for proof in proofs if (text := self._verdict(leaf, proof))]
         if failed:
             self.forget(leaf)
@@ -150,7 +153,8 @@ class Orders:
         # Token and name become parts of paths, records and arguments.
         if not _TOKEN.fullmatch(token) or name not in {each.removeprefix("*.") for each in (*leaf.dns, *leaf.ip)}:
             raise Untrusted(f"certificate {leaf.name}: the CA requests an invalid proof ({name[:100]!r}, {token[:100]!r})")
-        return Proof(name, token, f"{token}.{jws.thumbprint(self._signer.key)}", str(chosen.get("url")), url)
+        started = chosen.get("status", "pending") != "pending"
+        return Proof(name, token, f"{token}.{jws.thumbprint(self._signer.key)}", str(chosen.get("url")), url, started)
 
     def _verdict(self, leaf: Leaf, proof: Proof) -> str:
         """Wait until the CA has validated a proof. Return its reason for a rejection, or ""."""
@@ -166,8 +170,13 @@ class Orders:
             self._client.pause(answer, attempt, f"certificate {leaf.name}: {proof.name}")
             attempt += 1
 
-    def _read(self, url: str) -> dict[str, Any]:
-        return content(self._post(url, None, "read the order of an earlier run"), url)
+    def _has_failed(self, url: str) -> bool:
+        """Return whether the order of an earlier run is invalid, or the CA no longer gives it to this account."""
+        try:
+            answer = self._post(url, None, "read the order of an earlier run")
+        except (NotFound, InvalidInput, Conflict, Denied):
+            return True
+        return content(answer, url).get("status") == "invalid"
 
     def _post(self, url: str, payload: dict[str, Any] | None, what: str) -> Any:
         return self._client.post(self._signer, url, payload, what)

@@ -31,6 +31,7 @@ class Proof:
     answer: str
     challenge: str
     authorization: str
+    started: bool  # an earlier run has started the validation
 
     @property
     def path(self) -> str:

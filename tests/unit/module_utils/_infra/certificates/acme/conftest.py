@@ -33,12 +33,14 @@ class Wire(Pool):
     def __init__(self, ca_file: Path) -> None:
         super().__init__(lambda: trust(ca_file))
         self.log: list[str] = []
+        self.urls: list[str] = []
         self.bodies: list[bytes] = []
         self.again = 0
         self.instead: Callable[[Asked], Response | None] = lambda request: None
 
     def send(self, request: Asked, sink: Sink | None = None) -> Response:
         self.log.append(f"{request.method} /{request.url.split('/', 3)[3].split('/')[0]}")
+        self.urls.append(request.url)
         self.bodies.append(request.body if isinstance(request.body, bytes) else b"")
         response = self.instead(request) or super().send(request, sink)
         self.again += self.log[-1] == _ORDER and (b"badNonce" in response.body or b"could not find an order" in response.body)

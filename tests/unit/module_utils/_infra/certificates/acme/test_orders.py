@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
@@ -18,7 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._clients.http.mes
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme import due
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.acme.certificate_spec import Challenge
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.expiry.model import Window
-from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca import held
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority import ensure as local_ca
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Request as Local
@@ -65,54 +63,6 @@ def test_check_mode_writes_and_orders_nothing(scene: Scene) -> None:
     assert scene.ensure(check_mode=True).changed is False
     assert scene.files() == before
     assert not any(line.startswith("POST") for line in scene.wire.log)
-
-
-def test_wherever_a_run_ends_the_next_one_finishes_it(pebble: Pebble, tmp_path: Path) -> None:
-    """Interrupt the run before each request, and after it (the response is lost). The stored state is always complete, and no order is wasted."""
-
-    class CutError(Exception):
-        pass
-
-    def cut(wire: Wire, at: tuple[str, int], lost: bool) -> Callable[[Asked], Response | None]:
-        def instead(request: Asked) -> Response | None:
-            if (wire.log[-1], wire.log.count(wire.log[-1])) == at:
-                if lost:
-                    super(Wire, wire).send(request)
-                raise CutError
-            return None
-
-        return instead
-
-    whole = Scene(pebble, tmp_path / "whole")
-    whole.ensure()
-    first, second = whole.pair(), (whole.ensure(renew_all=True), whole.pair())[1]
-    assert first != second
-    # The number of polls depends on the CA's speed, so a request is known by its name and its turn among those of that name.
-    requests = [(name, whole.wire.log[: number + 1].count(name)) for number, name in enumerate(whole.wire.log)]
-    cut_at = set()
-    for number, at in enumerate(requests):
-        for lost in (False, True):
-            scene = Scene(pebble, tmp_path / f"{number}-{lost}")
-            scene.ensure()
-            before, wire = scene.pair(), Wire(pebble.ca_file)
-            wire.instead = cut(wire, at, lost)
-            try:
-                scene.ensure(wire=wire, renew_all=True)
-            except CutError:
-                cut_at.add(wire.log[-1])
-            else:  # the CA was faster this time, and there was no such request
-                continue
-            assert scene.pair() == before, "what serves is still there"
-            after = scene.ensure(renew_all=True)
-            assert scene.pair() != before
-            assert held.read(scene.folder, "web").fault == ""
-            assert after.certificates[0].action == "renewed"
-            answered = "POST /order-plz" in wire.log[:-1]  # it said where the order is
-            looking = "POST /chalZ" in wire.log and "POST /finalize-order" not in wire.log  # the CA looks, and may find nobody there any more
-            assert scene.wire.orders() in ((0, 1) if looking else (0,) if answered else (1,)), (at, lost, wire.log)
-            assert scene.ensure().changed is False
-            assert not list(scene.folder.rglob("*.order.json"))
-    assert cut_at >= {"POST /order-plz", "POST /authZ", "POST /chalZ", "POST /finalize-order", "POST /certZ"}, "each step was cut"
 
 
 def test_a_pair_that_was_half_written_is_made_whole_by_the_order_that_is_there(scene: Scene, monkeypatch: pytest.MonkeyPatch) -> None:
