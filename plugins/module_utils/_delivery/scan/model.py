@@ -23,6 +23,11 @@ class Finding(findings.Finding):
     line: int = 0
 
     @property
+    def place(self) -> str:
+        """The file and line for a table, or "" if they are unknown."""
+        return f"{self.file}:{self.line}" if self.file else ""
+
+    @property
     def urgency(self) -> tuple[bool, float, int, str, str]:
         """The key for sorting: known exploited first, then by the chance of an attack, then by severity."""
         return not self.exploited, -(self.epss or 0), -findings.rank(self.severity), self.id, self.purl

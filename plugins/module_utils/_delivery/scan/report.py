@@ -68,9 +68,8 @@ def _findings(images: Sequence[Image]) -> list[str]:
 
 def _row(finding: Finding, image: Image) -> tuple[str, ...]:
     chance = "" if finding.epss is None else f"{finding.epss:.1%}"
-    where = finding.file and f"{finding.file}:{finding.line}"
     package = f"{finding.package} {finding.version}"
-    return finding.id, "yes" if finding.exploited else "", chance, finding.severity, _name(image), package, finding.fixed or "no fix", where
+    return finding.id, "yes" if finding.exploited else "", chance, finding.severity, _name(image), package, finding.fixed or "no fix", finding.place
 
 
 def _name(image: Image) -> str:

@@ -26,7 +26,7 @@ def places(state_dir: Path, digests: Collection[str]) -> list[str]:
         placed = _placed_findings(report, digests)
     except (OSError, SlipwayError, KeyError, TypeError):  # another machine may have scanned; the gate has its reason
         return []
-    rows = [(finding.id, f"{finding.package} {finding.version}", f"{finding.file}:{finding.line}") for finding in placed[:_SHOWN]]
+    rows = [(finding.id, f"{finding.package} {finding.version}", finding.place) for finding in placed[:_SHOWN]]
     lines = table.lines(("VULNERABILITY", "PACKAGE", "WHERE"), rows)
     if len(placed) > _SHOWN:
         lines.append(f"{len(placed) - _SHOWN} less urgent findings are in {report}")
