@@ -24,7 +24,7 @@ from support.acme import Pebble
 WEB = Leaf("web", ("shop.example.com",))
 
 
-_ORDER = "POST /order-plz"
+ORDER = "POST /order-plz"
 
 
 class Wire(Pool):
@@ -43,7 +43,7 @@ class Wire(Pool):
         self.urls.append(request.url)
         self.bodies.append(request.body if isinstance(request.body, bytes) else b"")
         response = self.instead(request) or super().send(request, sink)
-        self.again += self.log[-1] == _ORDER and (b"badNonce" in response.body or b"could not find an order" in response.body)
+        self.again += self.log[-1] == ORDER and (b"badNonce" in response.body or b"could not find an order" in response.body)
         return response
 
     def orders(self) -> int:
@@ -51,7 +51,7 @@ class Wire(Pool):
 
         Pebble refuses some nonces. It also can't find one certificate in 256 that an order replaces: those whose serial number has a leading zero in DER.
         """
-        return self.log.count(_ORDER) - self.again
+        return self.log.count(ORDER) - self.again
 
 
 class Scene:

@@ -21,9 +21,9 @@ from support import acme
 from support.serving import Handler, serving
 from support.waiting import until
 
-from .conftest import Scene, Wire
+from .conftest import ORDER, Scene, Wire
 
-ORDER, AUTHORIZATION, CHALLENGE, FINALIZE, FETCH = "POST /order-plz", "POST /authZ", "POST /chalZ", "POST /finalize-order", "POST /certZ"
+AUTHORIZATION, CHALLENGE, FINALIZE, FETCH = "POST /authZ", "POST /chalZ", "POST /finalize-order", "POST /certZ"
 
 
 class CutError(Exception):

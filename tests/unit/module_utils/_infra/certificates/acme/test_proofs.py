@@ -8,9 +8,8 @@ import socket
 import sys
 from collections.abc import Iterator
 from functools import partial
-from http.server import BaseHTTPRequestHandler, SimpleHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler, SimpleHTTPRequestHandler
 from pathlib import Path
-from threading import Thread
 
 import pytest
 from ansible_collections.slipway.platform.plugins.module_utils._base.clock import Clock
@@ -21,6 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._infra.certificat
 from ansible_collections.slipway.platform.plugins.module_utils._infra.certificates.local_ca.authority_spec import Leaf
 from support import aws
 from support.acme import Pebble
+from support.serving import serving
 
 from .conftest import WEB, Scene
 
@@ -54,22 +54,8 @@ def webroot(pebble: Pebble, tmp_path: Path) -> Iterator[Path]:
             pass
 
     (tmp_path / "www").mkdir()
-    with serving(pebble.http_port, partial(Handler, directory=str(tmp_path / "www"))):
+    with serving(partial(Handler, directory=str(tmp_path / "www")), pebble.http_port):
         yield tmp_path / "www"
-
-
-class serving:  # noqa: N801  reads as a verb
-    def __init__(self, port: int, handler: object) -> None:
-        self._server = ThreadingHTTPServer(("127.0.0.1", port), handler)  # type: ignore[arg-type]
-
-    def __enter__(self) -> None:
-        self._thread = Thread(target=self._server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
-        self._thread.start()
-
-    def __exit__(self, *error: object) -> None:
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
 
 
 def test_a_webroot_is_left_as_it_was(scene: Scene, webroot: Path) -> None:
@@ -91,7 +77,7 @@ def test_something_else_answers_by_the_thumbprint(scene: Scene) -> None:
         def log_message(self, format: str, *args: object) -> None:
             pass
 
-    with serving(scene.pebble.http_port, Handler):
+    with serving(Handler, scene.pebble.http_port):
         result = scene.ensure(challenge=Challenge())
     assert (result.changed, result.account.thumbprint) == (True, thumbprint)
 
