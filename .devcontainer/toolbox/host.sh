@@ -57,7 +57,7 @@ say() { printf 'slipway: %s\n' "$@" >&2; }
 # Docker ends with 125 after its own failures, too, so that they differ from those of the command.
 fail() { say "$@" && exit 125; }
 checksum() { crc=$(cksum) && echo "${crc%% *}"; }
-physical() { (CDPATH='' cd -- "$1" 2>/dev/null && pwd -P); }
+physical() { (CDPATH='' cd -P -- "$1" 2>/dev/null && pwd -P); }
 has_program() { command -v "$1" >/dev/null 2>&1; }
 engine() { $engine_command "$@"; }
 inside() { engine exec "$name" $COMMAND "$@" </dev/null; }

@@ -312,6 +312,15 @@ def test_another_spelling_of_the_folders_keeps_the_container(host: Host) -> None
     assert len(host.calls("create")) == 1
 
 
+@pytest.mark.parametrize("spelling", ["~/link/..", "../link/../in/..", "~/link/../../a"])
+def test_the_parent_of_a_link_is_that_of_its_target(host: Host, spelling: str) -> None:
+    (host.home / "a/in").mkdir(parents=True)
+    (host.home / "link").symlink_to("a/in")
+    assert host.runs("true", SLIPWAY_TOOLBOX_FOLDERS=spelling).returncode == 0
+    sources = [mount[0] for mount in csv.reader(host.option("--mount"))]
+    assert sources == [f"source={host.home / folder}" for folder in ("shop", "a")]
+
+
 ANSIBLE, BUILDER = ("python3", "ansible-playbook"), ("apt-get", "buildah", "mmdebstrap")
 
 
