@@ -17,6 +17,7 @@ description:
     When a sixth is left, it is due in any case.
   - Does not contact the CA if no certificate needs to be ordered and the renewal information is recent.
   - Keeps the existing files until the CA has issued a certificate for the right key and names. The next run resumes an interrupted order.
+  - An interrupted run can leave a challenge file or a TXT record behind. Neither is secret, and you can delete them.
   - Retries when a busy CA (429, 503) asks for it, if O(timeout) allows that. Otherwise the error message says when to try again.
   - The module runs on the controller and keeps the files there.
 options:
