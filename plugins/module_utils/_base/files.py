@@ -17,7 +17,8 @@ GITIGNORE = ".gitignore"
 def write(path: Path, content: bytes | str, mode: int = 0o600) -> None:
     """Write ``content`` (text as UTF-8) to a temporary file and rename it. With the default mode, only this user can read it."""
     data = content.encode() if isinstance(content, str) else content
-    with tempfile.NamedTemporaryFile(dir=path.parent, prefix=f".{path.name}-", delete=False) as handle:
+    folder = path.parent.resolve()  # tempfile takes link/.. for the folder that holds the link
+    with tempfile.NamedTemporaryFile(dir=folder, prefix=f".{path.name}-", delete=False) as handle:
         fresh = Path(handle.name)
         try:
             handle.write(data)

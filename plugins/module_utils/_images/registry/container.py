@@ -245,9 +245,9 @@ def _arguments(request: Request, process: Process, spec: str) -> list[str]:
         "--cap-drop=all",
         "--security-opt=no-new-privileges",
         "--read-only",
-        # podman takes a relative path for the name of a volume.
-        f"--volume={request.path.absolute() / process.role}:{registry_files.INSIDE}:ro",
-        f"--volume={request.data_dir.absolute()}:{registry_files.DATA_INSIDE}{':ro' if process.read_only else ''}",
+        # podman takes a relative path for the name of a volume, and link/.. for the folder that holds the link.
+        f"--volume={request.path.resolve() / process.role}:{registry_files.INSIDE}:ro",
+        f"--volume={request.data_dir.resolve()}:{registry_files.DATA_INSIDE}{':ro' if process.read_only else ''}",
         f"--label={SPEC}={spec}",
     ]
 

@@ -31,7 +31,8 @@ def node_image_request(params: Mapping[str, Any]) -> node_image.Request:
 
 def cluster_request(params: Mapping[str, Any]) -> Request:
     """Convert the validated options to a request."""
-    folder = Path(params["directory"]).absolute()
+    # The nodes' mounts tell later runs whose cluster this is. A link in them could be removed, or pointed elsewhere.
+    folder = Path(params["directory"]).resolve()
     described = config.Cluster(
         name=params["name"],
         image=params["image"],

@@ -217,6 +217,15 @@ def test_podman_gets_the_absolute_path_of_a_relative_folder(machine: Machine, tm
     assert folders == {str(tmp_path / "own" / name) for name in ("push", "pull", "data")}
 
 
+def test_podman_gets_the_real_path_of_a_folder_behind_a_link(machine: Machine, tmp_path: Path) -> None:
+    (tmp_path / "state/tls").mkdir(parents=True)
+    (tmp_path / "link").symlink_to("state/tls")
+    machine.ensure(path=tmp_path / "link/../own", data_dir=tmp_path / "link/../own/data")
+    words = [str(word) for call in machine.load()["calls"] for word in call]
+    folders = {word.removeprefix("--volume=").partition(":")[0] for word in words if word.startswith("--volume=")}
+    assert folders == {str(tmp_path / "state/own" / name) for name in ("push", "pull", "data")}
+
+
 def test_a_stopped_container_is_started_and_an_outdated_one_replaced(machine: Machine) -> None:
     machine.ensure()
     assert machine.ensure(check_mode=True) == ["start registry-push", "start registry"]
