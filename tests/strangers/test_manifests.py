@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Take a team's own chart to prod, and its overlay and plain manifests to local, on a real cluster.
+"""Take a team's own chart to prod, and an overlay, plain manifests and a shared chart to local, on a real cluster.
 
     make manifests-test                      all steps
     make manifests-test ARGS="-k overlay"    a single step, on the cluster that a failure has left
@@ -12,12 +12,13 @@ The project is in slipway-strangers-manifests in the folder for temporary files,
 from __future__ import annotations
 
 import json
+import re
 import shutil
 
 import pytest
 import yaml
 from strangers.project import Project, configure
-from support.own_manifests import BOARD, thing
+from support.own_manifests import BOARD, MARKET, thing
 from support.waiting import until
 
 pytestmark = pytest.mark.in_order
@@ -177,6 +178,27 @@ def test_gitops_gets_the_objects_that_run():
     (running,) = objects("local", "deployments")["board-worker"]["spec"]["template"]["spec"]["containers"]
     (container,) = worker["spec"]["template"]["spec"]["containers"]
     assert (container["image"], container["envFrom"]) == (running["image"], running["envFrom"])
+
+
+def test_two_images_share_a_chart():
+    market = project.folder / "services/market"
+    shutil.copytree(MARKET, market)
+    commands = re.findall(r"\./slipway init .*", project.tries("./slipway init services/market").stdout)
+    _, about_web = [types(command) for command in commands]
+    assert "market-api: {type: service}" in about_web
+    score = market / "web/score.yaml"
+    configure(score, resources=yaml.safe_load(score.read_text())["resources"] | {"market-api": {"type": "service"}})
+    assert "local is available at" in types("./slipway local deploy")
+
+    shown = page("local", name="market-web")
+    assert shown["api"]["CURRENCY"] == "EUR"
+    assert shown["api"]["IMAGE_DIGEST"] != shown["IMAGE_DIGEST"]
+    assert project.site("local", "market-api").get("/")[0] == 404, "the chart's Ingress leads only to the web pages"
+    assert "Done; nothing was changed." in types("./slipway local deploy")
+
+    configure(market / "chart/values.yaml", currency="CHF")
+    types("./slipway local deploy")
+    until(lambda: page("local", name="market-web")["api"]["CURRENCY"] == "CHF", 30, despite=(AssertionError,))
 
 
 def test_removal():

@@ -17,6 +17,7 @@ from support import score
 from support.tree import CHECKOUT
 
 BOARD = CHECKOUT / "tests" / "fixtures" / "manifests" / "board"
+MARKET = BOARD.with_name("market")
 IMAGE = "ghcr.io/acme/shop"
 
 

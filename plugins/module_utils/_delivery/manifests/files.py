@@ -5,8 +5,9 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
+from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._base import yaml as _yaml
 from ansible_collections.slipway.platform.plugins.module_utils._base.limits import RENDERED, Unreadable
@@ -109,13 +110,18 @@ def _of_chart(tree: Tree, chart: str) -> list[str]:
     return names
 
 
+def chart_metadata(tree: Tree, chart: str) -> Mapping[str, Any]:
+    """Return the content of Chart.yaml. It is empty for a faulty file, whose mistake Helm will name."""
+    try:
+        content = _yaml.read_one(tree.take(_joined(chart, "Chart.yaml")), "it", RENDERED)
+    except Unreadable:
+        return {}
+    return content if isinstance(content, dict) else {}
+
+
 def _local_dependencies(tree: Tree, chart: str) -> Iterator[tuple[str, str]]:
     """Yield the name and the folder of each dependency with a `file://` address."""
-    try:
-        described = _yaml.read_one(tree.take(_joined(chart, "Chart.yaml")), "it", RENDERED)
-    except Unreadable:  # Helm will name the mistake
-        return
-    for dependency in items(described, "dependencies"):
+    for dependency in items(chart_metadata(tree, chart), "dependencies"):
         address = str(dependency.get("repository", ""))
         if address.startswith(_LOCAL):
             name = posixpath.basename(str(dependency.get("name"))).lstrip(".")

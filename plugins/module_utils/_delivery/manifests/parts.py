@@ -196,8 +196,16 @@ def _lost_names(selection: Selection, setting: Setting, declared: Declared) -> I
     for each in (*selection.kept, *selection.others):
         is_served = each.name == setting.service or each.name in declared.called
         if each.kind == "Service" and not is_served and _is_called(each.name, selection, declared):
-            hint = "call a service by its name in score.yaml, and take the address of a resource from its outputs"
+            hint = _way_to(each, selection, setting)
             yield each.warning("the files call this name, but the release has no such Service", hint)
+
+
+def _way_to(called: Found, selection: Selection, setting: Setting) -> str:
+    if any(pods.belongs(called, workload) for workload in selection.of_kind("Deployment")):
+        return f"call this service as {setting.service}, or name it {called.name} in score.yaml and the inventory"
+    resource = f"{called.name}: {{type: service}}"
+    of_service = f"for another service, give it this name, and add here under `resources`: {resource}"
+    return f"{of_service}. For a database or a cache, take the address from the outputs of its resource"
 
 
 def _container_ports(workload: Found) -> list[Mapping[str, Any]]:

@@ -86,7 +86,7 @@ def describe(project: Project, choices: Choices) -> list[Draft]:
         raise InvalidInput("--manifests does not go with --file, --profile, --keep or --skip; leave those out")
     name = choices.name or label(project.folder.root.name)
     project.hidden.public |= {name, project.folder.root.name}
-    draft = own_manifests.describe(project, name, choices.manifests, choices.dockerfile)
+    draft = own_manifests.describe(project, name, choices.manifests, choices.dockerfile, may_rename=not choices.name)
     return [draft] if draft else _translate(project, choices)
 
 

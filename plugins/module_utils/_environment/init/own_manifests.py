@@ -37,6 +37,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     own_commands,
     preferred,
     rendered,
+    shared_manifests,
     steps,
     variables,
 )
@@ -50,8 +51,11 @@ _REPLACED = ("Namespace", "PersistentVolume", "ServiceMonitor", "PodMonitor", "C
 """The platform does the work of these kinds, or its default is the stricter one."""
 
 
-def describe(project: Project, name: str, path: str, dockerfile: str) -> Draft | None:
-    """Return None if the folder has no manifests for its program. ``path``: that of the option --manifests."""
+def describe(project: Project, name: str, path: str, dockerfile: str, may_rename: bool) -> Draft | None:
+    """Return None if the folder has no manifests for its program.
+
+    ``path``: that of the option --manifests. ``may_rename``: the name is only the folder's, which nobody has chosen.
+    """
     program = Program(project.folder, ".")
     dockerfile = dockerfile or program.first(*preferred.DOCKERFILES)
     has_dockerfile = bool(dockerfile or program.first(*building.NAMES))
@@ -62,7 +66,7 @@ def describe(project: Project, name: str, path: str, dockerfile: str) -> Draft |
     for candidate in candidates:
         if found or not (path or is_built or not preferred.has_compose_file(project.folder)):
             project.notes.append(Note("", candidate.path, "is not read", "--manifests PATH takes it"))
-        elif not (found := rendered.read(project, candidate, name)):
+        elif not (found := shared_manifests.read(project, candidate, name)):
             why = "has no Deployment whose image may be the application's"
             if path:
                 raise InvalidInput(f"{path} {why}; name other files, or leave --manifests out")
@@ -71,6 +75,8 @@ def describe(project: Project, name: str, path: str, dockerfile: str) -> Draft |
             dockerfile = inner_builds.dockerfile_for(project, found, name, candidate.path)
     if not found:
         return None
+    if may_rename:
+        name = shared_manifests.service_name(found) or name
     draft = Draft(project, name, ".", program if is_built or dockerfile else Program(project.folder, ""))
     draft.container_name = found.program["name"]
     ingresses.ports(draft, found)
@@ -102,6 +108,8 @@ def _image(draft: Draft, found: Rendered, dockerfile: str) -> None:
 
 def _objects(draft: Draft, found: Rendered) -> None:
     key: Data = _source(found.sources[""]) | {"image": found.image}
+    if found.sources[""].tool is Tool.HELM and found.release != draft.name:
+        key["release"] = found.release
     draft.ours = {setting.KEY: key, **draft.ours}
     own = [each for each in found.of_kind(*pods.WORKLOADS) if _is_own(each, found)]
     if len({each.name for each in own if each.kind == "Deployment" and each in found.production}) > 1:

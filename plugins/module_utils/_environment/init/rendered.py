@@ -28,6 +28,7 @@ class Rendered:
     """``sources`` and ``renderings``: by the name of the variant; "" is the usual one.
 
     ``production``: the objects of the variant for production, or else of the usual one. ``main`` is one of them.
+    ``release``: the name that a chart has seen as that of its release.
     """
 
     sources: Mapping[str, Source]
@@ -35,6 +36,7 @@ class Rendered:
     production: Sequence[Found]
     main: Found
     program: Mapping[str, Any]
+    release: str
 
     @property
     def image(self) -> str:
@@ -75,10 +77,10 @@ def place(found: Found | Finding, tool: Tool) -> str:
     return f"{found.file}:{found.line}" if tool is Tool.PLAIN and found.file else found.file
 
 
-def read(project: Project, candidate: Candidate, name: str) -> Rendered | None:
+def read(project: Project, candidate: Candidate, name: str, release: str) -> Rendered | None:
     """Return None if no Deployment may be the application's. Raise ``InvalidInput`` if the files can't be rendered."""
     try:
-        production = rendering.render(Tree(project.folder.root), candidate.production, name, NAMESPACE)
+        production = rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)
     except Refused as error:
         reasons = [f"{each.file}: {each.message}" + (f"; {each.hint}" if each.hint else "") for each in error.findings]
         ways = "Correct that, name other files by --manifests PATH, or leave them out by --manifests none"
@@ -88,16 +90,22 @@ def read(project: Project, candidate: Candidate, name: str) -> Rendered | None:
     main, program = programs[0]
     sources, renderings = {}, {}
     for variant, source in {"": candidate.usual, **candidate.variants}.items():
-        result = production if source == candidate.production else _variant(project, source, name, main, program)
+        result = production if source == candidate.production else _variant(project, source, release, main, program)
         if result or not variant:
             sources[variant], renderings[variant] = (source, result) if result else (candidate.production, production)
-    return Rendered(sources, renderings, production.objects, main, program)
+    return Rendered(sources, renderings, production.objects, main, program, release)
 
 
-def _variant(project: Project, source: Source, name: str, main: Found, program: Mapping[str, Any]) -> Rendering | None:
+def _variant(
+    project: Project,
+    source: Source,
+    release: str,
+    main: Found,
+    program: Mapping[str, Any],
+) -> Rendering | None:
     """Return the objects of a variant, unless the first check would refuse the whole service for it."""
     try:
-        result = rendering.render(Tree(project.folder.root), source, name, NAMESPACE)
+        result = rendering.render(Tree(project.folder.root), source, release, NAMESPACE)
     except Refused as error:
         why = f"can't be rendered: {error.findings[0].message}"
     else:

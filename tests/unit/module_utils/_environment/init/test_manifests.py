@@ -3,13 +3,14 @@
 """``init`` names a team's chart, overlay or manifests, and the first check takes the result."""
 
 import shlex
+import shutil
 
 import pytest
 import yaml
 from ansible_collections.slipway.platform.plugins.module_utils._clients.downloads import fetch
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score import questions
 from support.application import DOCKERFILE, Application
-from support.own_manifests import IMAGE, deployment, repository, thing
+from support.own_manifests import IMAGE, MARKET, check, deployment, repository, thing
 
 NGINX = "nginx.ingress.kubernetes.io"
 
@@ -278,6 +279,32 @@ def test_a_chart_gets_its_variants_and_the_routes_of_production(tmp_path):
     score = init(tmp_path, files=files).score()
     assert (key(score)["chart"], key(score)["variants"]) == ("chart", {"prod": {"values": ["chart/values-prod.yaml"]}})
     assert "web" in score["resources"]
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("programs")
+def test_the_services_of_a_shared_chart_keep_its_addresses(tmp_path):
+    app = Application.of(tmp_path, {})
+    shutil.copytree(MARKET, tmp_path / "shop")
+    repository(tmp_path)
+    for folder in ("api", "web"):
+        score = app.init("--manifests", "../chart", folder=f"shop/{folder}").score(folder)
+        assert (score["metadata"]["name"], key(score)["release"]) == (f"market-{folder}", "market")
+
+    _, _, advice = " ".join(app.said.split()).partition("add here under `resources`: ")
+    score["resources"] |= yaml.safe_load(advice.partition(". ")[0])
+    (tmp_path / "shop/web/score.yaml").write_text(yaml.safe_dump(score))
+    warnings = check(*({"source": str(tmp_path / item["source"])} for item in app.items())).warnings
+    assert not [warning for warning in warnings if "no such Service" in warning]
+
+
+@pytest.mark.parametrize(("options", "name"), [((), "shop-api"), (("--name", "mine"), "mine")])
+def test_a_service_of_shared_files_is_named_like_its_service_unless_a_name_is_given(tmp_path, options, name):
+    objects = deployment(), deployment("shop-api", {"image": "acme/api"}), service("shop-api")
+    app = Application.of(tmp_path, {"k8s/all.yaml": text(*objects), "api/Dockerfile": DOCKERFILE})
+    repository(tmp_path)
+    score = app.init("--manifests", "../k8s", *options, folder="shop/api").score("api")
+    assert (score["metadata"]["name"], key(score)["image"], "release" in key(score)) == (name, "acme/api", False)
 
 
 @pytest.mark.slow
