@@ -1,8 +1,8 @@
 ---
 # ansible-playbook playbooks/render.yml -i stage -e path=../cluster-config [-e controller=flux] [-e controller=argocd -e repository=URL]
-# Writes the manifests of the release that runs into the folder, for clusters that pull them with Flux or Argo CD (docs/deliver/gitops.md).
+# Writes the manifests of the release that runs into the folder, for GitOps with Flux or Argo CD (docs/deliver/gitops.md).
 # It changes nothing else.
-- name: Write the manifests for a cluster that pulls them
+- name: Write the manifests for GitOps
   hosts: all
   gather_facts: false
   vars_files: [vars.yml]

@@ -36,7 +36,7 @@
       ansible.builtin.assert:
         that: slipway.tree | length == 0
         fail_msg: >-
-          the cluster of {{ slipway_environment }} pulls its state (slipway_tree), and would undo this; return to an earlier version with:
+          {{ slipway_environment }} uses GitOps (slipway_tree), whose controller would undo this; return to an earlier version with:
           {{ lookup('slipway.platform.playbook_command', 'promote', rollback=true, version='<the version before>') }}
         quiet: true
 

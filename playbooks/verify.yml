@@ -77,7 +77,7 @@
         __verified: "{{ lookup('slipway.platform.promotion', 'verdicts', verdicts=__evidence.verdicts) }}"
       when: promotion_signer is defined and not ansible_check_mode and not __unfinished and __synced | length == 0
       block:
-        - name: Attach the descriptions to the images
+        - name: Attach the service specs to the images
           slipway.platform.serving_attach:
             store: "{{ slipway.store }}"
             scope: "{{ __slipway_scope }}"

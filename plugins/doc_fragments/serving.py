@@ -27,7 +27,7 @@ options:
         type: path
         default: .
       state_dir:
-        description: Folder of the environment's state. Its folder C(services) is the cache of the kept descriptions.
+        description: Folder of the environment's state. Its folder C(services) is the cache of the kept service specs.
         type: path
         required: true
       ledger:
@@ -38,7 +38,7 @@ options:
         description: Folder into which the run writes the manifests, if it does not apply them.
         type: path
       pulls:
-        description: Whether the cluster pulls its state. Then the records tell what runs, and not the history in the cluster.
+        description: Whether the environment uses GitOps. Then the records tell what runs, and not the history in the cluster.
         type: bool
         default: false
       pins:
@@ -63,11 +63,11 @@ options:
       promotion:
         description:
           - The options C(service), C(version), C(candidate), C(commit), C(rollback) and C(plan) of C(promote.yml).
-          - C(from) is the registry of the candidates, with its folder. Without it, no verified or recorded description is taken.
+          - C(from) is the registry of the candidates, with its folder. Without it, no verified or recorded service spec is taken.
         type: dict
         default: {}
       tag:
-        description: The tag that the run adds to the images. A promotion finds their description by it.
+        description: The tag that the run adds to the images. A promotion finds their service spec by it.
         type: str
         default: ""
       only:

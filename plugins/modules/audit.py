@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: audit
-short_description: Answer 40 items of readiness for production on any cluster
+short_description: Run 40 production readiness checks on any cluster
 version_added: 0.1.0
 description:
   - Answers each item as proven, configured, attested, waived, unknown or failed, with its evidence, its age and its fix. Prints a table, and writes

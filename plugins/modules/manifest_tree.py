@@ -10,7 +10,7 @@ short_description: Write the manifests of an environment as files, for Flux or A
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
-  - Writes the manifests of M(slipway.platform.score_render) into a folder, usually a clone of the git repository from which a cluster pulls its state. The
+  - Writes the manifests of M(slipway.platform.score_render) into a folder, usually a clone of a GitOps repository. The
     namespace's objects are in the folder of the environment, and those of each service in a folder below it. Each folder has a C(kustomization.yaml).
   - With O(tree.controller), the services are applied with an account for their namespace alone. The account and the
     namespace's own objects are then in C(<environment>/_admin), which only administrators should be able to change.

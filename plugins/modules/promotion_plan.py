@@ -100,8 +100,8 @@ options:
     elements: dict
   descriptions:
     description:
-      - The descriptions that the caller releases, from RV(slipway.platform.serving_info#module:requested). The plan's hash covers them.
-      - If it is set, a verification and its soak count only for the description that it signs. One that signs none counts for the checkout's.
+      - The service specs that the caller releases, from RV(slipway.platform.serving_info#module:requested). The plan's hash covers them.
+      - If it is set, a verification and its soak count only for the service spec that it signs. One that signs none counts for the checkout's.
     type: dict
   way_back:
     description: For a rollback, RV(slipway.platform.serving_info#module:way_back). The plan's hash covers it.

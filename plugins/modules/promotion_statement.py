@@ -84,7 +84,7 @@ options:
       namespace: {description: The namespace of the services., type: str, default: ""}
   releases:
     description: The result RV(slipway.platform.serving_attach#module:releases). Each attestation V(verified) then signs
-      the description of its image.
+      the service spec of its image.
     type: dict
     default: {}
   approve:

@@ -43,7 +43,7 @@ options:
         elements: path
         default: []
       pulls:
-        description: Whether the cluster pulls its state. Then its history of releases says nothing.
+        description: Whether the environment uses GitOps. Then the cluster's history of releases says nothing.
         type: bool
         default: false
       committed:
@@ -57,7 +57,7 @@ options:
         elements: dict
         default: []
       gateway:
-        description: The result of the role ingress, to ask the services' addresses. Without it, only pods are asked.
+        description: The result of the role ingress, for a health check of the services' addresses. Without it, only pods are checked.
         type: dict
         default: {}
         version_added: 0.1.0

@@ -6,17 +6,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: serving_attach
-short_description: (internal) Attach to running images the descriptions that they run with
+short_description: (internal) Attach to running images the service specs that they run with
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
-  - A description is C(score.yaml), the files that it names, the folder C(observability), and the digests of the images that it names by tag.
+  - A service spec is C(score.yaml), the files that it names, the folder C(observability), and the digests of the images that it names by tag.
   - It comes from the environment, which keeps it with each release, and not from the checkout. It is an OCI referrer, so a promotion copies it.
   - It counts only with a signed hash. For that, give RV(releases) to M(slipway.platform.promotion_statement) and M(slipway.platform.promotion_record).
 extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store, slipway.platform.controller, slipway.platform.step]
 options:
   images:
-    description: The images, by digest, that get their description. Those that do not run are skipped.
+    description: The images, by digest, that get their service spec. Those that do not run are skipped.
     type: list
     elements: str
     required: true
@@ -30,7 +30,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Attach the description of hello
+- name: Attach the service spec of hello
   slipway.platform.serving_attach:
     store: {kubeconfig: .slipway/stage/kubeconfig, environment: stage}
     scope:
@@ -45,8 +45,8 @@ EXAMPLES = r"""
 RETURN = r"""
 releases:
   description:
-    - For every service that runs, its C(image), the tags as which it was released (C(versions)), and the hash of its attached C(description).
-    - The hash is empty for other images than O(images), and if the environment has kept no description.
+    - For every service that runs, its C(image), the tags as which it was released (C(versions)), and the hash of its service spec (C(description)).
+    - The hash is empty for other images than O(images), and if the environment has kept no service spec.
   returned: success
   type: dict
 """

@@ -6,12 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: serving_info
-short_description: (internal) Find the images and descriptions that a run must keep
+short_description: (internal) Find the images and service specs that a run must keep
 version_added: 0.1.0
 author: Slipway maintainers (@slipway)
 description:
   - In an environment that has received a promotion, returns the image of each service that runs, and the C(score.yaml) that was released with it.
-  - For a promotion, it returns the descriptions that the previous environment verified. For a rollback, it returns the services of the ledger's record.
+  - For a promotion, it returns the service specs that the previous environment verified. For a rollback, it returns the services of the ledger's record.
   - If the cluster gives no answer, it warns and uses the records on this machine.
 extends_documentation_fragment: [slipway.platform.serving, slipway.platform.store, slipway.platform.controller, slipway.platform.step]
 attributes:
@@ -65,11 +65,13 @@ definitions:
   type: list
   elements: dict
 requested:
-  description: For each promoted service, its C(digest) and the signed hash of its C(description), empty for the checkout's. A rollback adds C(version).
+  description:
+    - For each promoted service, its C(digest) and the signed hash of its service spec (C(description)).
+    - The hash is empty for the checkout's spec. A rollback adds C(version).
   returned: success
   type: dict
 pinned:
-  description: The digest of each image that those descriptions name by tag.
+  description: The digest of each image that those service specs name by tag.
   returned: success
   type: dict
 way_back:

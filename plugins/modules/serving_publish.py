@@ -33,7 +33,7 @@ options:
     description: For V(before), instead of O(definitions), the revision of a rollback, or V(previous).
     type: str
   released:
-    description: The last release (C(release_result.services)). It names the images if the cluster pulls its state, or has lost its history.
+    description: The last release (C(release_result.services)). It names the images with GitOps, or if the cluster has lost its history.
     type: dict
     default: {}
   moving_tags:

@@ -68,7 +68,7 @@ NOT_WANTED = {
         "Stop if the run began with outdated results",
     ],
     "the first stage has checked all, and the run has the Lease": ["Take the Lease, if the cluster did not answer in an earlier stage"],
-    "the cluster pulls nothing": ["Read the records, which tell the way back, and what a cluster that pulls its state should run"],
+    "the cluster pulls nothing": ["Read the promotion records, for a rollback or for GitOps"],
     "all secrets are generated": [
         "Check that every secret has a value",
         "slipway.platform.secrets : Ensure that no stored value stays on this machine",

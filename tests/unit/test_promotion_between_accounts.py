@@ -288,5 +288,5 @@ def test_a_cluster_that_pulls_gets_a_promotion_as_files(accounts: Accounts) -> N
         status, shown = production.run("promote.yml", "-e", pulls, "-e", "version=v1.4.0", "-e", "candidate=v1.4.0-rc.1")
         assert (status, "changed=0 " in shown) == (0, True), shown
         status, shown = production.run("playbooks/rollback.yml", "-e", pulls)
-        assert (status, "pulls its state (slipway_tree)" in shown) == (2, True), shown
+        assert (status, "uses GitOps (slipway_tree)" in shown) == (2, True), shown
         assert [line for line in kube.writes() if "/namespaces/kube-system/" not in line] == [], "only the Lease and the documents"

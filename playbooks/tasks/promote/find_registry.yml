@@ -1,12 +1,12 @@
 ---
-# The descriptions are in the registry, so the opening could only take those of the checkout.
+# The service specs are in the registry, so the opening could only take those of the checkout.
 - name: Find the registry
   ansible.builtin.include_tasks:
     file: "{{ __slipway_playbooks }}/tasks/registry.yml"
     apply: {check_mode: true}
   when: not slipway.guest_of
 
-- name: Find the descriptions of the release
+- name: Find the service specs of the release
   ansible.builtin.import_tasks: "{{ __slipway_playbooks }}/tasks/state/find_promoted.yml"
 
 - name: Read the services

@@ -33,7 +33,7 @@
     __slipway_doing: verifying
     __images: "{{ __plan.references.values() | list }}"
   block:
-    - name: Attach the descriptions to the images
+    - name: Attach the service specs to the images
       slipway.platform.serving_attach:
         store: "{{ slipway.store }}"
         scope: "{{ __slipway_scope }}"

@@ -60,7 +60,7 @@ IGNORE = Limit("`.containerignore`, `.dockerignore`", MIB, "name folders instead
 BUILD_SECRET = Limit("file with a secret of a build", MIB, "name the file that has only the credential", depth=0)
 SYNC = Limit("files that `watch` syncs at once", 16 * MIB, "nothing: it makes a release instead", depth=0)
 STATEMENT = Limit("signature, attestation or SBOM attached to an image", 16 * MIB, "attach a smaller one")
-DESCRIPTION = Limit("description attached to an image: `score.yaml`, its files and `observability`", 32 * MIB, "remove large dashboards")
+DESCRIPTION = Limit("service spec attached to an image: `score.yaml`, its files and `observability`", 32 * MIB, "remove large dashboards")
 RECORD = Limit("line of a ledger", 32 * MIB, "restore the ledger from a copy")
 MANIFEST = Limit("manifest or list that an image registry returns", 4 * MIB, "remove attachments that nobody needs")
 CONFIG = Limit("configuration of an image", 8 * MIB, "set fewer labels and variables in the image")

@@ -180,7 +180,7 @@ argument_specs:
         elements: dict
         default: []
       release_store:
-        description: Place of the environment's documents, where the descriptions of released services are kept (option C(store) of C(serving_admit)).
+        description: Place of the environment's documents, where the service specs are kept (option C(store) of C(serving_admit)).
         type: dict
         default: {}
       release_scope:

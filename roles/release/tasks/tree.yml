@@ -2,7 +2,7 @@
 - name: Check that no migration is forced
   ansible.builtin.fail:
     msg: >-
-      migrate_again has no effect in a cluster that pulls its state; delete the Job of the migration there,
+      migrate_again has no effect with GitOps; delete the Job of the migration in the cluster,
       and the controller starts it again (docs/deliver/gitops.md)
   when: release_migrate_again | length > 0
 

@@ -93,7 +93,7 @@ def fetch(connect: Connect, image: str, signed: str, advice: str) -> Bundle:
     try:
         return bundle.fetch(connect(place.registry), place.repository, str(place.digest), signed)
     except SlipwayError as error:
-        raise Conflict(f"nothing was changed, because the description {short(signed)} of {image} can't be used: {error.message}; {advice}") from None
+        raise Conflict(f"nothing was changed, because the service spec {short(signed)} of {image} can't be used: {error.message}; {advice}") from None
 
 
 def find_candidates(state: ReleaseState, listed: Sequence[Listed], promotion: Promotion) -> dict[str, str]:
@@ -124,7 +124,7 @@ def verified(state: ReleaseState, listed: Sequence[Listed], promotion: Promotion
     with asked.connect() as connect:
         differing = [f"{each.name}: {files}" for each in coming if (files := _verified(state, each, promotion, taken, connect, now))]
     if differing:
-        taken.warnings.append(f"the checkout differs from the description that {upstream} verified, so the verified one is released: {'; '.join(differing)}")
+        taken.warnings.append(f"the checkout differs from the service spec that {upstream} verified, so the verified one is released: {'; '.join(differing)}")
     if unsigned := [name for name, each in taken.requested.items() if not each["description"]]:
         taken.warnings.append(
             f"no verification in {upstream} signs the score.yaml of {', '.join(unsigned)}, so that of the checkout is used: verify the candidate there"
@@ -160,7 +160,7 @@ def _facts(source: Reference, digest: Digest, trust: Trust | None, connect: Conn
     starts = tuple(statements.predicate_type(name).rpartition("/")[0] + "/" for name in ("verified", "promoted"))
     found = attached.read_types(connect(source.registry), source.repository, digest, lambda kind: kind.startswith(starts), trust).statements
     if lost := next((one for one in found if one.code == "unreadable"), None):
-        raise Unreachable(f"nothing was changed, because the verified description of {source} is unknown: {lost.reference}: {lost.problem}; try again")
+        raise Unreachable(f"nothing was changed, because the verified service spec of {source} is unknown: {lost.reference}: {lost.problem}; try again")
     return [fact for fact in statements.facts(found) if fact.digest == str(digest)]
 
 

@@ -143,6 +143,6 @@ def _obstacle(item: Mapping[str, Any]) -> str:
 
 
 _VARIABLES: Variables = {
-    "slipway_tree": ("Folder for the manifests of a cluster that pulls them.", {"like": "manifest_tree.tree", "optional": True}),
+    "slipway_tree": ("Folder in the GitOps repository that gets the manifests.", {"like": "manifest_tree.tree", "optional": True}),
 }
 FEATURE = Feature(_VARIABLES, conflicts=conflicts, charts=chart)

@@ -89,7 +89,7 @@ class Puller:
     def lost_guards(self, services: Mapping[str, Mapping[str, Any]]) -> list[str]:
         """Return a warning for each guard of a release that files can't carry. ``services``: as in the result of ``score_info``."""
         lost = [
-            f"service {name}: a cluster that pulls its state ignores {guard}, so {_WITHOUT[guard.partition(':')[0]]} (docs/deliver/gitops.md)"
+            f"service {name}: GitOps ignores {guard}, so {_WITHOUT[guard.partition(':')[0]]} (docs/deliver/gitops.md)"
             for name, service in services.items()
             for guard in service["guards"]
         ]

@@ -53,7 +53,7 @@ class Bundle:
 
 def attach(registry: Registry, repository: str, digest: str, bundle: Bundle, check_mode: bool) -> bool:
     """Return whether the image lacked the description."""
-    check_size(bundle.content, f"the description of {repository}", DESCRIPTION)
+    check_size(bundle.content, f"the service spec of {repository}", DESCRIPTION)
     if _find(registry, repository, digest, bundle.hash):
         return False
     if not check_mode:
@@ -83,7 +83,7 @@ def decode(content: bytes) -> Bundle:
         if found.description.score not in files or "/" in found.description.score or not found.description.score.endswith((".yaml", ".yml")):
             raise Conflict("it has no score.yaml")
     except (ValueError, KeyError, TypeError, AttributeError):
-        raise Conflict("it is not a description of a service") from None
+        raise Conflict("it is not a service spec") from None
     paths = {name: PurePosixPath(posixpath.normpath(name)) for name in files}
     folders = {folder for path in paths.values() for folder in path.parents}
     for name, path in paths.items():

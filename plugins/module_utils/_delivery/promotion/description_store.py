@@ -72,11 +72,11 @@ class Kept:
         content = self._content(name)
         if content is None:
             return None
-        files = read_json(content, f"the description of {entry.service}", KEPT)
+        files = read_json(content, f"the service spec of {entry.service}", KEPT)
         own_folder = Path(os.path.normpath(self._folder / name))
         for path in files:
             if not Path(os.path.normpath(own_folder / path)).is_relative_to(own_folder):
-                raise Conflict(f"the kept description of {entry.service} names a file outside its folder: {path}; promote the service again")
+                raise Conflict(f"the kept service spec of {entry.service} names a file outside its folder: {path}; promote the service again")
         return Description(score, {path: base64.b64decode(data) for path, data in files.items()})
 
     def unpack(self, description: Description) -> Path:

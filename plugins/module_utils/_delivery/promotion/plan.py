@@ -293,7 +293,7 @@ def _of_the_whole(planned: Plan, now: Plan) -> Iterator[str]:
     if planned.policy != now.policy:
         yield f"the policy was {planned.policy} and is now {now.policy}"
     if (planned.manifests, planned.sent) != (now.manifests, now.sent):
-        cause = "a service's description, a setting or the last release has changed" if planned.sent else "they or the cluster's objects were changed"
+        cause = "a service spec, a setting or the last release has changed" if planned.sent else "they or the cluster's objects were changed"
         yield f"the manifests would change differently, because {cause}"
 
 
@@ -312,7 +312,7 @@ def _of_one(planned: Change, now: Change) -> Iterator[str]:
         yield f"{planned.service}: {now.source} had the digest {planned.digest} and now has {now.digest}"
     if planned.description != now.description:
         before, after = (each.description or "that of the checkout" for each in (planned, now))
-        yield f"{planned.service}: the description was {before} and is now {after}"
+        yield f"{planned.service}: the service spec was {before} and is now {after}"
     for name in ("source", "destination", "version", "rollback"):
         if getattr(planned, name) != getattr(now, name):
             yield f"{planned.service}: the {name} was {getattr(planned, name)} and is now {getattr(now, name)}"

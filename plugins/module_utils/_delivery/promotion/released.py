@@ -136,7 +136,7 @@ class History:
         words = [f"back to revision {revision.restores}"] if revision.restores else []
         for name, one in new.items():
             redescribed = name in before and replace(one, entry=None).is_same(before[name])
-            words.append(f"{name} {named[name]}{' with another description' if redescribed else ''}")
+            words.append(f"{name} {named[name]}{' with another service spec' if redescribed else ''}")
         words += [f"{name} removed" for name in before if name not in after]
         status = "rolls out" if revision.status == history.PENDING and revision.rollout else revision.status
         change = ", ".join(words) or "settings"

@@ -170,7 +170,7 @@ def _service(change: Change, version: str, running: str, known: Commits) -> tupl
     source, tags = Reference.parse(change.source), [tag for tag in change.tags if tag != change.version]
     more = [f"from {source.tag}"] if source.tag and source.tag != change.version else []
     more += [f"also tagged {', '.join(tags)}"] if tags else []
-    more += [f"description {short(change.description)}"] if change.description else []
+    more += [f"service spec {short(change.description)}"] if change.description else []
     image = f"image {short(change.digest)}" if change.digest else "not built"
     return change.service, step(version, change.version) + ("" if running else " (new)"), f"commit {step(old, new)}", ", ".join([image, *more])
 

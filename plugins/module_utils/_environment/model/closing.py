@@ -43,7 +43,7 @@ def _pulled(environment: Environment) -> list[str]:
     if not path:
         return []
     return [
-        f"the cluster pulls its state, so it runs this release after you have committed and pushed {path}",
+        f"with GitOps, the cluster runs this release after you have committed and pushed {path}",
         *gitops.notes(environment, charts.own(environment)),
     ]
 

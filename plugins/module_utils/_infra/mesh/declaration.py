@@ -63,7 +63,7 @@ def view(environment: EnvironmentLike) -> dict[str, Any]:
 
 _VARIABLES: Variables = {
     "slipway_mesh": ("Service mesh. V(istio) gives strict mutual TLS between the gateway and the services.", {"choices": list(MESHES)}),
-    "slipway_mesh_mode": ("A step into the mesh or out of it, for a cluster that pulls its state.", {"choices": list(MODES)}),
+    "slipway_mesh_mode": ("A step into the mesh or out of it, for an environment with GitOps.", {"choices": list(MODES)}),
 }
 _DEFAULTS = {"slipway_mesh": "none", "slipway_mesh_mode": "strict"}
 FEATURE = Feature(_VARIABLES, reads=_DEFAULTS, mistakes=mistakes, view={"mesh": view}, charts=charts)

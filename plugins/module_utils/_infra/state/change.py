@@ -35,5 +35,5 @@ class Change:
             said = "that is not the name of this environment" if typed.strip() else "nothing was typed"
             raise Denied(
                 f"{said}, so nothing was changed{f': {self.environment} has a policy' if self.guarded else ''}. "
-                f"Type {self.environment} when asked, or, where nobody can be asked, add {option.format(self.environment)}"
+                f"Type {self.environment} when asked, or, without a terminal, add {option.format(self.environment)}"
             )

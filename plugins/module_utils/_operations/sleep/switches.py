@@ -96,7 +96,7 @@ def _puller(client: Client, wanted: Switch) -> Object:
     live = read(client, wanted)
     if live is None:
         raise InvalidInput(
-            f"the cluster pulls its state (slipway_tree), and its controller would start the services again. It can't be paused, because {wanted} "
+            f"the environment uses GitOps (slipway_tree), and its controller would start the services again. It can't be paused, because {wanted} "
             "does not exist: apply flux.yaml or argocd.yaml of the environment's folder (docs/deliver/gitops.md)"
         )
     return live

@@ -57,7 +57,7 @@ class Sync:
         """Replace the pods of the release with this number by pods that take files."""
         now = history.current(history.read(self.client, self.namespace, self.namespace))
         if now is None or now.number != revision:
-            raise Conflict("the cluster does not run this release; it pulls its state, or another run has changed it")
+            raise Conflict("the cluster does not run this release; it uses GitOps, or another run has changed it")
         changed = []
         for service in self.services:
             for folder in service.synced:

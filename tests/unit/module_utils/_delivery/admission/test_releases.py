@@ -245,7 +245,7 @@ def test_a_saved_plan_covers_the_description(world, stage, prod):
     stage.verify([image["reference"]], by="ada")
     assert prod.promote(plan=saved, only_plan=True)["hash"] == first["hash"], "the policy does not trust ada to verify"
     stage.verify([image["reference"]])
-    with pytest.raises(Refused, match="shop: the description was sha256:"):
+    with pytest.raises(Refused, match="shop: the service spec was sha256:"):
         prod.promote(plan=saved)
 
 
@@ -258,7 +258,7 @@ def test_no_other_description_takes_the_place_of_a_damaged_one(world, prod, monk
             del world.registry.blobs[key]
     if damage == "large":
         monkeypatch.setattr(bundle, "DESCRIPTION", type(bundle.DESCRIPTION)("description", 10, ""))
-    with pytest.raises(Refused, match=r"nothing was changed, because the description sha256:\w+ of .* can't be used: .*verify the candidate in stage again"):
+    with pytest.raises(Refused, match=r"nothing was changed, because the service spec sha256:\w+ of .* can't be used: .*verify the candidate in stage again"):
         prod.promote("v1.0.0", "v1.0.0-rc.1")
 
 
@@ -540,7 +540,7 @@ def test_the_history_tells_another_description_from_other_settings(world, street
     world.items["shop"]["replicas"] = 5
     street.site()
     street.module("release", **street.at, revision="1")
-    changes = ["shop v1.0.0-rc.1", "shop v1.0.0-rc.1 with another description", "settings", "back to revision 1, shop v1.0.0-rc.1 with another description"]
+    changes = ["shop v1.0.0-rc.1", "shop v1.0.0-rc.1 with another service spec", "settings", "back to revision 1, shop v1.0.0-rc.1 with another description"]
     assert [each["change"] for each in reversed(street.status()["releases"])] == changes
 
 

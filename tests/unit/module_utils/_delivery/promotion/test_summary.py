@@ -237,5 +237,5 @@ def test_an_approver_sees_the_description_the_removed_services_and_a_lifted_reje
     made = replace(made, changes=(replace(made.changes[0], description=OLD),), way_back={"version": "v2.0.0", "service": "", "removes": ["stock"]})
     lifted = {"service": "shop", "gate": "rejected", "outcome": "allow", "code": "lifted", "reason": "rejected by ada; lifted by bob"}
     said = " ".join(" ".join(report.planned(Saved(made, NOW, "deny", [lifted]), {})).split())
-    for text in ("description sha256:111111111111", "removes stock; the data stays", "rejected yes rejected by ada; lifted by bob"):
+    for text in ("service spec sha256:111111111111", "removes stock; the data stays", "rejected yes rejected by ada; lifted by bob"):
         assert text in said
