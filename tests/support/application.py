@@ -54,5 +54,6 @@ class Application:
     def score(self, below: str = ".") -> Any:
         """Return the file, after the first check has accepted it with the inventory."""
         assert self.status == 0, self.said
-        gather(self.items(), "shop", "localhost", self.project, [], "")
+        warnings = gather(self.items(), "shop", "localhost", self.project, [], "").warnings
+        assert not [warning for warning in warnings if "check its indentation" in warning]
         return yaml.safe_load((self.project / "shop" / below / "score.yaml").read_text())

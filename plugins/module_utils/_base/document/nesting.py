@@ -70,6 +70,8 @@ def misplaced(data: Any, schema: Schema, path: KeyPath = ()) -> Iterator[Misplac
 
 def _walk(levels: Sequence[_Level]) -> Iterator[Misplaced]:
     here = levels[-1]
+    if here.schema.get("x-quotation"):  # lines that are meant for another place
+        return
     items = here.data.items() if isinstance(here.data, dict) else enumerate(here.data) if isinstance(here.data, list) else ()
     near = _near(levels) if isinstance(here.data, dict) and set(here.data) - set(here.known) else {}
     for key, value in items:

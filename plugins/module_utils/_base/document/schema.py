@@ -3,7 +3,7 @@
 """Building blocks for a JSON schema (draft 2020-12) with extensions for error messages.
 
 ``x-expected`` completes "is not ..."; ``x-one-of`` lists the keys of which one is required; ``x-unknown`` has hints for keys that users often
-write although they do not exist.
+write although they do not exist. ``x-quotation`` marks a map with lines that are meant for another place.
 """
 
 from __future__ import annotations

@@ -187,8 +187,9 @@ OVERRIDES: dict[str, Schema] = {
 
 _ENV_FILE = text("a path below the folder of score.yaml, for example .env", minLength=1)
 
+_LINES: Schema = {"type": "object", "x-quotation": True}
 _ANSWER = mapping(
-    {"if": text("an answer", minLength=1), "add": {"type": "object"}, "do": text("what to do", minLength=1)},
+    {"if": text("an answer", minLength=1), "add": _LINES, "do": text("what to do", minLength=1)},
     ("if",),
 )
 _QUESTION = mapping(
