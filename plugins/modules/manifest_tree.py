@@ -72,7 +72,7 @@ options:
         type: bool
         version_added: 0.1.0
       rollouts:
-        description: Controller that carries out canary and blue/green rollouts. If omitted, the pods of all services are replaced one after the other.
+        description: Controller that carries out canary and blue/green rollouts. If omitted, all services get a rolling update.
         type: str
         choices: [flagger]
         version_added: 0.1.0

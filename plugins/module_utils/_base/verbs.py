@@ -92,9 +92,11 @@ _SERVICE = {"service": Option("SERVICE", "only this service")}
 _REQUESTER = {"requester": Option("NAME", "your name in the record; by default your user name")}
 _PATIENCE = {"patience": Option("SECONDS", "wait so long for a rollout, and leave the rest to a later run", variable="release_patience")}
 _TAKE_OVER = {"take-over": Option("", "do not wait for another run that changes the environment")}
+_UNCHECKED = {"unchecked": Option("", "go on if the registry can't tell whether an image is rejected")}
 _EMERGENCY = {
     "rollout": Option("HOW", "full: give all users the new version at once, without steps and tests", choices=["full"]),
     "no-restore-point": Option("", "release even if no restore point can be set before a migration", variable="unsaved"),
+    **_UNCHECKED,
 }
 _REPAIRS = {
     "new-store": Option("", "begin new backups in a backup storage that is empty or was replaced"),
@@ -144,7 +146,7 @@ _SHIP = {
 }
 _REVISION = {
     "revision": Option("NUMBER", "without VERSION: return to this revision instead of the previous one"),
-    "unchecked": Option("", "go on if the registry can't tell whether an image is rejected"),
+    **_UNCHECKED,
     **_TAKE_OVER,
     **_REQUESTER,
 }

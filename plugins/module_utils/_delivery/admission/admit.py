@@ -69,7 +69,7 @@ class Admission:
     def release(self, definitions: Sequence[Object], listed: Sequence[Listed], imported: Mapping[str, str]) -> Admitted:
         state, promotes = self._state, self._purpose == "promote"
         if not (promotes and self._check):  # the gates answer for a plan
-            self._refuse_rejected(definitions, "release another version; playbooks/rollout.yml takes it out of a rollout that has begun")
+            self._refuse_rejected(definitions, "release another version; `rollout.yml -e rollout=abort` ends a rollout that has begun")
         if self._purpose == "render" and state.current:
             return Admitted(False, self._warnings)
         if not state.wanted and state.records.problem:

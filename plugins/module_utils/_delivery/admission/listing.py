@@ -186,7 +186,7 @@ class Listing:
     def _warn_unlisted(self, manifests: Sequence[Object]) -> None:
         store = self.state.store if self.setting and self.setting["enabled"] and manifests else None
         if store and (image := admission.refused(store.client, self._namespace, images_in(manifests))):
-            self.warnings.append(f"the cluster will refuse {image}, which was never released there: run site.yml or promote.yml before you commit")
+            self.warnings.append(f"the cluster will refuse {image}, which was never released there: run `site.yml`, or promote it, before you commit")
 
 
 def _repository(image: str) -> str:

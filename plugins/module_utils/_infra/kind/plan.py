@@ -105,7 +105,10 @@ def _meaning(text: str) -> Any:
 
 
 _DOCUMENTS = ("audit_policy", "token_webhook", "kubeadmConfigPatches")  # recorded as text, in YAML or JSON
-RECREATE = "To recreate the cluster (which deletes its volumes), run the role with kind_state=absent, and then again with present."
+RECREATE = (
+    "To recreate the cluster (which deletes its volumes), run `teardown.yml`, and then `site.yml`."
+    " In a play of your own, run the role with kind_state=absent, and then again with present."
+)
 
 
 def _must_be_the_same(request: Request, seen: Observed) -> None:

@@ -170,7 +170,7 @@ def on_backups(cluster: Cluster, seconds: Mapping[str, int], services: str, data
     drill, failed = (f'kube_configmap_created{{namespace="{services}",configmap=~"slipway-drill-{outcome}.+"}}' for outcome in ("", "failed-"))
     for name, query, pending, summary in (
         ("BackupTooOld", older(saved), 0, "the last backup of <namespace>/<cronjob> is older than its objective"),
-        ("BackupMissing", f"({older(created)}) unless on (namespace, cronjob) {saved}", 0, "<namespace>/<cronjob> has never saved its part"),
+        ("BackupMissing", f"({older(created)}) unless on (namespace, cronjob) {saved}", 0, "<namespace>/<cronjob> has never saved its backup target"),
         ("DrillFailed", failed, 0, "the last drill failed"),
         ("DrillOverdue", f"time() - {drill} > {seconds['drill']}", 0, "no drill has restored the backups in time"),
         ("DrillOverdue-never", f"absent({drill})", _DAY, "no drill is known"),

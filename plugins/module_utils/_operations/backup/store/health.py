@@ -46,7 +46,8 @@ def repairing(run: Run) -> Iterator[None]:
     yield
     run("repair", "snapshots", "--forget", _PATIENT)
     if left := fault(run):
-        raise CommandFailed(f"the repository is damaged, and restic can't repair it: {left}")
+        advice = "for the next steps, see docs/reference/backups.md"
+        raise CommandFailed(f"the repository is damaged, and restic can't repair it: {left}; {advice}")
 
 
 def is_remnant(snapshot: Mapping[str, Any]) -> bool:
