@@ -63,7 +63,10 @@ LINES = {
 """The rest of the command line, for each entry of the table."""
 LACKS = re.compile(r"you lack the right to \w+ \S+ in the (namespace \S+|whole cluster): the role \w+ has it")
 NO_NODE = "does not have a host assigned"
-OTHER_REFUSALS = {"teardown": "runs on a cluster that Slipway did not create"}
+OTHER_REFUSALS = {
+    "teardown": "runs on a cluster that Slipway did not create",
+    "watch": "prod gets its versions by promotion",
+}
 """Root or the credentials of AWS decide about these, and no role of a cluster."""
 SHOWS = {"status": ["v1.0.0", WAITS], "waiting": [WAITS], "approve": ["has approved"], "open": ["/shop"]}
 
