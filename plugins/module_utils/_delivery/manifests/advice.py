@@ -5,9 +5,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import ingress_rules
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.ingress_rules import Rule
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found
 
 _SECRETS = "list its variables under `metadata.slipway.secrets` in score.yaml, or take them from a resource"
@@ -32,12 +34,31 @@ _REFUSED = "a service's files can't have this kind"
 _GUARD = "if that restricts access, guard the route in another way before you release"
 
 
-def refusal(found: Found, services: Collection[str]) -> Finding:
-    """``services``: the names of the Services that lead to this service's pods."""
+@dataclass(frozen=True)
+class Traffic:
+    """``services``: the names of the Services that lead to this service's pods. ``rules``: those of all Ingresses."""
+
+    services: Collection[str]
+    rules: Sequence[Rule]
+
+    @classmethod
+    def of(cls, objects: Sequence[Found], services: Collection[str]) -> Traffic:
+        entrances = [found for found in objects if found.kind in ingress_rules.KINDS]
+        return cls(services, [rule for found in entrances for rule in ingress_rules.rules(found)])
+
+    def own(self, rules: Sequence[Rule]) -> list[Rule]:
+        return [rule for rule in rules if rule.service in self.services]
+
+    def on_one_host(self, rules: Sequence[Rule]) -> list[Rule]:
+        """Return these rules, and those of other objects whose routes the service's host would have beside them."""
+        return [*rules, *self.own(self.rules)] if self.own(rules) else list(rules)
+
+
+def refusal(found: Found, traffic: Traffic) -> Finding:
     if found.kind not in _ROUTES:
         return found.refusal("", _REFUSED, f"{instead_of(found.kind)}. Then {found.omission}")
-    hint = f"{_routes(found, services)}. Then {found.omission}"
-    if losses := _losses(found):
+    hint = f"{_routes(found, traffic)}. Then {found.omission}"
+    if losses := "; ".join([*_losses(found, traffic), *_diversions(found, traffic)]):
         return found.refusal("", f"{_REFUSED}, and the printed routes do not have {losses}", f"{hint}; {_GUARD}")
     return found.refusal("", _REFUSED, hint)
 
@@ -46,38 +67,45 @@ def instead_of(kind: str) -> str:
     return _INSTEAD.get(kind, _CHART)
 
 
-def about_omitted(found: Found) -> Iterator[Finding]:
+def about_omitted(found: Found, traffic: Traffic) -> Iterator[Finding]:
     """An annotation may be an allowlist or a password, and may have been added after the omission."""
-    if found.kind in _ROUTES and (losses := _losses(found)):
+    if found.kind in _ROUTES and (losses := "; ".join(_losses(found, traffic))):
         yield found.warning(f"is omitted, so no route has {losses}", f"{_GUARD}; then remove it from the files")
 
 
-def _losses(found: Found) -> str:
-    losses = list(ingress_rules.losses(found))
-    if ingress_rules.differ_by_host(ingress_rules.rules(found)):
-        losses.append("other paths for each host")
-    return "; ".join(dict.fromkeys(losses))
+def _losses(found: Found, traffic: Traffic) -> list[str]:
+    losses = list(dict.fromkeys(ingress_rules.losses(found)))
+    own = traffic.own(traffic.on_one_host(ingress_rules.rules(found)))
+    if ingress_rules.differ_by_host(own):
+        losses.append("other paths or rewrites for each host")
+    return losses
 
 
-def _routes(found: Found, services: Collection[str]) -> str:
+def _diversions(found: Found, traffic: Traffic) -> list[str]:
+    own = traffic.own(ingress_rules.rules(found))
+    others = [rule for rule in traffic.rules if rule.service not in traffic.services]
+    paths = dict.fromkeys(rule.path for rule in ingress_rules.diverting(own, others))
+    return [f"the rule that sends {path} elsewhere" for path in paths]
+
+
+def _routes(found: Found, traffic: Traffic) -> str:
     """Print only the routes that let in no more than the rules did, and name the other paths."""
-    rules = ingress_rules.rules(found) or [ingress_rules.Rule("", "/", next(iter(services)), None)]
-    hosts = {rule.host for rule in rules}
-    own = [rule for rule in rules if rule.service in services and rule.has_plain_path and not rule.condition]
-    everywhere = [rule for rule in own if {other.host for other in own if other.path == rule.path} == hosts]
-    printed = {rule.path: rule for rule in everywhere}
+    rules = ingress_rules.rules(found) or [Rule("", "/", next(iter(traffic.services)), None)]
+    everywhere = ingress_rules.on_all_hosts(traffic.on_one_host(rules))
+    plain = [rule for rule in traffic.own(rules) if rule.has_plain_path and not rule.condition]
+    printed = {rule.path: rule for rule in plain if rule in everywhere}
     resources = [f"web{number or ''}: {_route(rule)}" for number, rule in enumerate(printed.values())]
     sentences = []
     if resources:
         written = ", ".join(["dns: {type: dns}", *resources])
         sentences.append(f"write under `resources` in score.yaml, with a name of `service.ports` as PORT: {written}")
     if others := [path for path in dict.fromkeys(rule.path for rule in rules) if path not in printed]:
-        reason = "they lead elsewhere, redirect or have a condition"
+        reason = "they lead elsewhere, redirect, have a condition or differ by host"
         sentences.append(f"decide yourself about the paths {', '.join(others)}: {reason} (docs/services/routes.md)")
     return "; ".join(sentences)
 
 
-def _route(rule: ingress_rules.Rule) -> str:
+def _route(rule: Rule) -> str:
     params = ['host: "${resources.dns.host}"', f"path: {json.dumps(rule.path)}", "port: PORT"]
     if rule.rewrite:
         params.append(f"rewrite: {json.dumps(rule.rewrite)}")

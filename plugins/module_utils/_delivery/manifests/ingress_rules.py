@@ -6,7 +6,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
 from typing import Any
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
@@ -61,10 +62,36 @@ def losses(found: Found) -> Iterator[str]:
             yield f"{rule.condition or 'an expression'} for {rule.path}"
 
 
-def differ_by_host(all_rules: Sequence[Rule]) -> bool:
-    """Tell whether a path exists on some hosts only. On the service's one host, everybody would reach it."""
-    hosts = {rule.host for rule in all_rules}
-    return len({frozenset((rule.path, rule.service) for rule in all_rules if rule.host == host) for host in hosts}) > 1
+def on_all_hosts(given: Sequence[Rule]) -> list[Rule]:
+    """Return the rules that each host has. The service has a single host, where everybody would reach the others."""
+    hosts = {rule.host for rule in given}
+    known = set(map(_without_port, given))
+    return [rule for rule in given if all(replace(_without_port(rule), host=host) in known for host in hosts)]
+
+
+def differ_by_host(given: Sequence[Rule]) -> bool:
+    return len(on_all_hosts(given)) < len(given)
+
+
+def diverting(own: Sequence[Rule], others: Sequence[Rule]) -> list[Rule]:
+    """Return the other rules that keep requests away from the service. Without them, its routes get these, too."""
+    return [other for other in others if any(_diverts(other, rule) for rule in own)]
+
+
+def share_a_host(first: Rule, second: Rule) -> bool:
+    """A rule without a host matches each one."""
+    first_host, second_host = first.host or "*", second.host or "*"
+    return fnmatchcase(first_host, second_host) or fnmatchcase(second_host, first_host)
+
+
+def _diverts(other: Rule, own: Rule) -> bool:
+    may_be_below = other.path.startswith(own.path.rstrip("/")) or not other.has_plain_path
+    return may_be_below and share_a_host(other, own)
+
+
+def _without_port(rule: Rule) -> Rule:
+    """A port has a name and a number, so its spelling tells nothing."""
+    return replace(rule, port=None)
 
 
 def _of_ingress(found: Found) -> Iterator[Rule]:
@@ -88,6 +115,8 @@ def _backend(backend: Mapping[str, Any]) -> tuple[str, object]:
 
 
 def _of_http_route(found: Found) -> Iterator[Rule]:
+    named = below(found.body, "spec").get("hostnames")
+    hosts = list(map(str, named)) if isinstance(named, list) and named else [""]
     for rule in items(found.body, "spec", "rules"):
         backend = next(iter(items(rule, "backendRefs")), below(None))
         service = str(backend.get("name", ""))
@@ -96,7 +125,8 @@ def _of_http_route(found: Found) -> Iterator[Rule]:
             path = below(match, "path")
             is_plain = set(match) <= {"path"} and path.get("type", "PathPrefix") == "PathPrefix"
             condition = "" if is_plain else "more conditions than a prefix"
-            yield Rule("", str(path.get("value", "/")), service, backend.get("port"), rewrite, condition)
+            for host in hosts:
+                yield Rule(host, str(path.get("value", "/")), service, backend.get("port"), rewrite, condition)
 
 
 def _new_prefix(route_filter: Mapping[str, Any]) -> str:

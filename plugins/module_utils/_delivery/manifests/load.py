@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
-from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import credentials, files, parts, pods, rendering, selection
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import addresses, credentials, files, parts, pods, rendering, selection
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Finding, Found, Refused, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.parts import Declared, Parts
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Setting, Tool
@@ -41,6 +41,7 @@ def load(setting: Setting, folder: Path, namespace: str, declared: Declared) -> 
             assigned, faults = parts.assign(selected, setting, declared)
             variants |= {name: assigned} if assigned else {}
             findings = [*selected.findings, *faults]
+            findings += addresses.check(selected, setting, declared, namespace) if assigned else []
         for finding in dict.fromkeys(findings):
             seen.setdefault(finding, []).append(name)
     found = [_with_variants(finding, names) for finding, names in seen.items()]

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import json
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -19,7 +17,6 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 Port = tuple[int, int, str]
 """The number for clients, that of the container, and the protocol."""
 _RESERVED = {*labels.COMPONENTS, labels.NEXT, "primary"}
-_NAMES_A_HOST = re.compile("host|addr|server|endpoint|service|broker", re.IGNORECASE)
 _LONGEST = {"Deployment": 63, "CronJob": 52}
 
 
@@ -80,7 +77,7 @@ def assign(selection: Selection, setting: Setting, declared: Declared) -> tuple[
     findings = [*_same_names(further, named.values()), *_same_names(claims, parts.claims.values())]
     findings += [*_workloads(parts, sound), *_jobs(jobs, declared), *_claims(parts, declared, sound)]
     findings += [fault for each in selection.of_kind("Service") for fault in _service(each, parts, declared)]
-    return parts, [*findings, *_unplaced(selection, parts), *_lost_names(selection, setting, declared)]
+    return parts, [*findings, *_unplaced(selection, parts)]
 
 
 def _main(selection: Selection, setting: Setting) -> Found | Finding:
@@ -191,40 +188,9 @@ def _service(found: Found, parts: Parts, declared: Declared) -> Iterator[Finding
             yield found.refusal("spec.ports", f"score.yaml lacks the port {port['port']}", hint)
 
 
-def _lost_names(selection: Selection, setting: Setting, declared: Declared) -> Iterator[Finding]:
-    """Warn of the addresses in the files that lead nowhere, since the team's Services are not applied."""
-    for each in (*selection.kept, *selection.others):
-        is_served = each.name == setting.service or each.name in declared.called
-        if each.kind == "Service" and not is_served and _is_called(each.name, selection, declared):
-            hint = _way_to(each, selection, setting)
-            yield each.warning("the files call this name, but the release has no such Service", hint)
-
-
-def _way_to(called: Found, selection: Selection, setting: Setting) -> str:
-    if any(pods.belongs(called, workload) for workload in selection.of_kind("Deployment")):
-        return f"call this service as {setting.service}, or name it {called.name} in score.yaml and the inventory"
-    resource = f"{called.name}: {{type: service}}"
-    of_service = f"for another service, give it this name, and add here under `resources`: {resource}"
-    return f"{of_service}. For a database or a cache, take the address from the outputs of its resource"
-
-
 def _container_ports(workload: Found) -> list[Mapping[str, Any]]:
     ports = [port for container in pods.containers(pods.spec(workload)) for port in items(container, "ports")]
     return [port for port in ports if isinstance(port.get("name"), str)]
-
-
-def _is_called(host: str, selection: Selection, declared: Declared) -> bool:
-    """Look for the host in an address, and as the whole value of a variable such as PGHOST."""
-    containers = [one for each in selection.sound for one in pods.containers(pods.spec(each))]
-    written = [pair for each in selection.of_kind("ConfigMap") for pair in below(each.body, "data").items()]
-    written += [(each["name"], each.get("value")) for container in containers for each in items(container, "env")]
-    variables = [(name, value) for name, value in written if name not in declared.variables]
-    if any(value == host and _NAMES_A_HOST.search(name) for name, value in variables):
-        return True
-    texts = [value for _, value in variables]
-    texts += [container.get(key) for container in containers for key in ("command", "args")]
-    name = re.escape(host)
-    return bool(re.search(rf"//{name}(?![\w-])|(?<![\w.-]){name}(:\d|\.[\w-]+\.svc)", json.dumps(texts)))
 
 
 def _unplaced(selection: Selection, parts: Parts) -> Iterator[Finding]:

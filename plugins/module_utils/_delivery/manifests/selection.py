@@ -43,8 +43,9 @@ def select(rendering: Rendering, setting: Setting, files: Mapping[str, bytes], v
     again = [_in_todays_version(each) for each in rendering.again]
     findings = [*rendering.warnings, *_unstable(wanted, again), *_doubles(wanted)]
     services = {setting.service} | {each.name for each in found if _leads_to(each, kept)}
-    findings += [_refusal(each, setting, services) for each in wanted if each not in kept]
-    findings += _of_omitted([each for each in found if each not in kept], wanted, setting, files)
+    traffic = advice.Traffic.of(found, services)
+    findings += [_refusal(each, setting, traffic) for each in wanted if each not in kept]
+    findings += _of_omitted([each for each in found if each not in kept], wanted, setting, files, traffic)
     sound = []
     for each in kept:
         faults = [each.refusal(*fault) for fault in shapes.faults(each.body, shapes.KINDS[each.kind])]
@@ -60,10 +61,11 @@ def _of_omitted(
     wanted: Sequence[Found],
     setting: Setting,
     files: Mapping[str, bytes],
+    traffic: advice.Traffic,
 ) -> Iterator[Finding]:
     for each in others:
         if each not in wanted:
-            yield from advice.about_omitted(each)
+            yield from advice.about_omitted(each, traffic)
         if each.kind == "Secret" and setting.sources[""].tool is not Tool.PLAIN:  # plain files show their Secrets
             yield from credentials.in_secret(each, files)
 
@@ -111,9 +113,9 @@ def _leads_to(found: Found, kept: Sequence[Found]) -> bool:
     return found.kind == "Service" and any(pods.belongs(found, each) for each in kept if each.kind == "Deployment")
 
 
-def _refusal(found: Found, setting: Setting, services: Collection[str]) -> Finding:
+def _refusal(found: Found, setting: Setting, traffic: advice.Traffic) -> Finding:
     if found.kind not in shapes.KINDS:
-        return advice.refusal(found, services)
+        return advice.refusal(found, traffic)
     if found.kind == "Job":
         message = "the only Job of a service is its migration: a hook `pre-upgrade` with the service's image"
         hint = f"if it migrates, write its command under `metadata.slipway.migrate`. In any case, {found.omission}"

@@ -248,8 +248,14 @@ _SERVICE: Schema = {
     "sessionAffinity": _one_of("None"),
     "internalTrafficPolicy": _one_of("Cluster"),
 }
+_USAGE = _fields(
+    {"name": _TEXT, "container": _TEXT, "target": {"type": "object"}},
+    "name",
+    "target",
+    other="write it under `target`, as in {type: Utilization, averageUtilization: 80}",
+)
 _METRIC = _fields(
-    {"type": _one_of("Resource", "ContainerResource"), **_all({"type": "object"}, "resource", "containerResource")},
+    {"type": _one_of("Resource", "ContainerResource"), **_all(_USAGE, "resource", "containerResource")},
     "type",
     other="scale by CPU or memory",
 )

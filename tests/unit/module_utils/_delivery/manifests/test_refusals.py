@@ -97,6 +97,24 @@ def test_printed_routes_let_in_no_more_than_the_ingress(tmp_path: Path, seed: in
         assert path in said
 
 
+def test_the_rules_of_all_ingresses_count_together(tmp_path: Path) -> None:
+    def ingress(name: str, host: str, path: str, backend: str = "shop") -> dict[str, Any]:
+        return thing("Ingress", name, spec={"rules": [{"host": host, "http": {"paths": [path_to(path, backend)]}}]})
+
+    two_hosts = [ingress("api", "api.example.com", "/v1"), ingress("ops", "ops.example.com", "/")]
+    said = refusal(service(tmp_path, [deployment(), *two_hosts]))
+    assert ("type: route" in said, "other paths or rewrites for each host" in said) == (False, True)
+    blocked = [ingress("all", "example.com", "/"), ingress("deny", "example.com", "/actuator", "deny-all")]
+    assert "the rule that sends /actuator elsewhere" in refusal(service(tmp_path, [deployment(), *blocked]))
+
+
+def test_a_metric_in_the_form_of_an_old_autoscaler_is_refused(tmp_path: Path) -> None:
+    metric = {"type": "Resource", "resource": {"name": "cpu", "targetAverageUtilization": 80}}
+    spec = {"scaleTargetRef": {"kind": "Deployment", "name": "shop"}, "maxReplicas": 3, "metrics": [metric]}
+    autoscaler = thing("HorizontalPodAutoscaler", "shop", "autoscaling/v2", spec=spec)
+    assert "write it under `target`" in refusal(service(tmp_path, [deployment(), autoscaler]))
+
+
 def test_a_printed_route_keeps_a_rewrite_and_a_private_class_is_named(tmp_path: Path) -> None:
     spec = {"ingressClassName": "internal", "rules": [{"http": {"paths": [path_to("/api(/|$)(.*)")]}}]}
     ingress = thing("Ingress", "shop", spec=spec)
