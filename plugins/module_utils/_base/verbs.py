@@ -462,6 +462,7 @@ INIT = Verb(
         "file": Option("FILE,...", "read these compose files, or this one of Fly or Kamal", "f"),
         "dockerfile": Option("FILE", "build with this file"),
         "manifests": Option("PATH", "keep this chart, overlay or manifests; `none` reads the other files"),
+        "image": Option("REPOSITORY", "with --manifests: the image that the folder builds, if they run several"),
         "profile": Option("NAME,...", "also take the services of these profiles"),
         "keep": Option("NAME,...", "run these services of the compose file from their ready-made images"),
         "skip": Option("NAME,...", "leave out these services of the compose file"),

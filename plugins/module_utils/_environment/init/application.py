@@ -10,7 +10,7 @@ import shlex
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 
 from ansible_collections.slipway.platform.plugins.module_utils._base.document.suggest import did_you_mean
@@ -41,6 +41,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     variables,
     workers,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.compose_file import listed
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.declared import PRIMARY, Declared
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Note, Project, Server, label
@@ -64,29 +65,18 @@ _FOR_A_SERVER = {
 }
 
 
-@dataclass(frozen=True)
-class Choices:
-    """The options of the command. Paths count from the folder."""
-
-    name: str = ""
-    files: Sequence[str] = ()
-    dockerfile: str = ""
-    profiles: Sequence[str] = ()
-    keep: Sequence[str] = ()
-    skip: Sequence[str] = ()
-    manifests: str = ""
-
-
 def describe(project: Project, choices: Choices) -> list[Draft]:
     """Manifests describe production, so they come first, unless an option names a part of another file."""
     names_others = choices.files or choices.profiles or choices.keep or choices.skip
+    if choices.image and choices.manifests in ("", own_manifests.NONE):
+        raise InvalidInput("--image names an image of your manifests; add --manifests PATH")
     if choices.manifests == own_manifests.NONE or (names_others and not choices.manifests):
         return _translate(project, choices)
     if names_others:
         raise InvalidInput("--manifests does not go with --file, --profile, --keep or --skip; leave those out")
     name = choices.name or label(project.folder.root.name)
     project.hidden.public |= {name, project.folder.root.name}
-    draft = own_manifests.describe(project, name, choices.manifests, choices.dockerfile, may_rename=not choices.name)
+    draft = own_manifests.describe(project, name, choices)
     return [draft] if draft else _translate(project, choices)
 
 

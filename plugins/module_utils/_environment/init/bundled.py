@@ -135,8 +135,11 @@ def connect(draft: Draft, rendered: Rendered, workloads: Sequence[Found]) -> Non
     unset = [name for name in draft.given if name in secret and name not in draft.variables]
     draft.variables |= {name: draft.secret(name) for name in unset}
     connections.complete(draft, draft.given)
+    own_hosts = tuple(f"{service.name}." for service in rendered.of_kind("Service"))
     for name, value in draft.given.items():
-        if name not in draft.variables and connections.host_of(value):
+        host = connections.host_of(value)
+        is_of_the_files = host.startswith(own_hosts) and ".svc" in host
+        if name not in draft.variables and host and not is_of_the_files:
             variables.name_outside_host(draft, name, value)
 
 

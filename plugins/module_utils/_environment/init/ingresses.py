@@ -4,9 +4,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import ingress_rules, pods
+from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.ingress_rules import Rule
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.objects import Found, below, items
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Topic
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import exposure, networks
@@ -33,12 +34,14 @@ def ports(draft: Draft, rendered: Rendered) -> None:
 def describe(draft: Draft, rendered: Rendered) -> None:
     """Write the routes of production. They hold in each environment, so the conditions of all variants count."""
     ours = {found.name for found in rendered.services}
-    entrances = rendered.of_kind(*ingress_rules.KINDS)
-    leading = [found for found in entrances if any(rule.service in ours for rule in ingress_rules.rules(found))]
-    rules = [rule for found in leading if found in rendered.production for rule in ingress_rules.rules(found)]
-    for rule in [rule for rule in rules if rule.service in ours and rule.has_plain_path]:
-        _add_route(draft, rule, rendered)
-    reasons = _reasons(rendered, leading, rules)
+    in_production = _rules([found for found in rendered.of_kind(*ingress_rules.KINDS) if found in rendered.production])
+    own = [rule for rule in in_production if rule.service in ours]
+    for rule in own:
+        if rule.has_plain_path:
+            _add_route(draft, rule, rendered)
+    _share_the_host(draft, own, [rule for rule in in_production if rule.service in rendered.sibling_services])
+    _name_dead_ends(draft, rendered)
+    reasons = [*_doubts_of_entrances(rendered), *_doubts_of_paths(rendered, own), *_doubts_of_services(rendered)]
     if "dns" in draft.resources:
         if reasons:
             exposure.ask_if_public(draft, reasons, may_log_in=False)
@@ -46,13 +49,51 @@ def describe(draft: Draft, rendered: Rendered) -> None:
         _offer(draft, reasons or ["the files for production have no Ingress that leads to it"])
 
 
-def _reasons(rendered: Rendered, leading: list[Found], rules: list[ingress_rules.Rule]) -> list[str]:
+def _rules(entrances: Sequence[Found]) -> list[Rule]:
+    return [rule for found in entrances for rule in ingress_rules.rules(found)]
+
+
+def _share_the_host(draft: Draft, own: Sequence[Rule], of_siblings: Sequence[Rule]) -> None:
+    """Services whose paths were on one host get the same `id`, so that a page still finds its /api."""
+    pairs = [(rule, other) for rule in own for other in of_siblings if ingress_rules.share_a_host(rule, other)]
+    if pairs and "dns" in draft.resources:
+        host = min((rule.host for pair in pairs for rule in pair if rule.host), default="site")
+        name = host.removeprefix("www.").removeprefix("*.").partition(".")[0]
+        draft.resources["dns"] = {"type": "dns", "id": label(name)}
+
+
+def _name_dead_ends(draft: Draft, rendered: Rendered) -> None:
+    """No run of init translates a rule without a Service, such as a redirect."""
+    known = {found.name for found in rendered.of_kind("Service")}
+    for found in rendered.of_kind(*ingress_rules.KINDS):
+        places = [f"{rule.host}{rule.path}" for rule in ingress_rules.rules(found) if rule.service not in known]
+        if places and found in rendered.production:
+            why = f"gets no route for {', '.join(dict.fromkeys(places))}, which leads to no Service of the files"
+            draft.ask(found.file, found.title, why, "for a redirect, a route with `redirect` (docs/services/routes.md)")
+
+
+def _doubts_of_entrances(rendered: Rendered) -> Iterator[str]:
     ours = {found.name for found in rendered.services}
-    reasons = [f"{found.file}: {found.title} {doubt}" for found in leading for doubt in _doubts(found, ours)]
-    if ingress_rules.differ_by_host(rules):
-        reasons.append("its hosts had different paths, and the service has one host")
-    exposed = [found for found in rendered.services if _is_exposed(found)]
-    return reasons + [f"{found.file}: {found.title} has the type {found.body['spec']['type']}" for found in exposed]
+    for found in rendered.of_kind(*ingress_rules.KINDS):
+        own = [rule for rule in ingress_rules.rules(found) if rule.service in ours]
+        if own:
+            yield from (f"{found.file}: {found.title} {doubt}" for doubt in _doubts(found, own))
+
+
+def _doubts_of_paths(rendered: Rendered, own: Sequence[Rule]) -> Iterator[str]:
+    """The rules of all objects act together. The paths of a sibling keep going to it."""
+    routed = {found.name for found in rendered.services} | rendered.sibling_services
+    for found in rendered.of_kind(*ingress_rules.KINDS):
+        others = [rule for rule in ingress_rules.rules(found) if rule.service not in routed]
+        for rule in ingress_rules.diverting(own, others):
+            yield f"{found.file}: {found.title} sends {rule.path} elsewhere"
+    if ingress_rules.differ_by_host(own):
+        yield "its hosts had different paths or rewrites, and the service has one host"
+
+
+def _doubts_of_services(rendered: Rendered) -> Iterator[str]:
+    for found in filter(_is_exposed, rendered.services):
+        yield f"{found.file}: {found.title} has the type {found.body['spec']['type']}"
 
 
 def _is_exposed(service: Found) -> bool:
@@ -67,7 +108,7 @@ def _offer(draft: Draft, reasons: list[str]) -> None:
     draft.question(Topic.EXPOSURE, exposure.question(draft), evidence, *answers)
 
 
-def _add_route(draft: Draft, rule: ingress_rules.Rule, rendered: Rendered) -> None:
+def _add_route(draft: Draft, rule: Rule, rendered: Rendered) -> None:
     services = [found for found in rendered.services if found.name == rule.service]
     listed = [port for found in services for port in items(found.body, "spec", "ports")]
     numbers = [port.get("port") for port in listed if rule.port in (port.get("name"), port.get("port"))]
@@ -83,13 +124,9 @@ def _add_route(draft: Draft, rule: ingress_rules.Rule, rendered: Rendered) -> No
         draft.resources |= {"dns": {"type": "dns"}, f"web-{len(routes) + 1}" if routes else "web": route}
 
 
-def _doubts(found: Found, ours: set[str]) -> Iterator[str]:
+def _doubts(found: Found, own: Sequence[Rule]) -> Iterator[str]:
     """Yield all that is not known to let everybody in."""
     yield from (f"has {loss}" for loss in ingress_rules.losses(found))
     if found.kind == "HTTPRoute":
         yield "belongs to a gateway whose address and policies init does not know"
-    for rule in ingress_rules.rules(found):
-        if networks.is_private(rule.host):
-            yield f"has the private host {rule.host}"
-        if rule.service not in ours:
-            yield f"sends {rule.path} elsewhere"
+    yield from (f"has the private host {rule.host}" for rule in own if networks.is_private(rule.host))

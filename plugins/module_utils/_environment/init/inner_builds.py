@@ -1,11 +1,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Match the Dockerfiles in the subfolders of an application to the images of its manifests."""
+"""Match the Dockerfiles of an application, such as api/Dockerfile or Dockerfile.api, to the images of its manifests."""
 
 from __future__ import annotations
 
 import os
 import posixpath
+import re
 import shlex
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -20,6 +21,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source
 
 _NAMES = (*preferred.DOCKERFILES, *building.NAMES)
+_WITH_A_SUFFIX = re.compile(r"(?:Docker|Container)file[.-](?!.*ignore)([\w-]+)")
 _LISTED = 8
 
 
@@ -31,8 +33,9 @@ class _Build:
     context: str
 
     def is_named_like(self, image: str) -> bool:
-        folder = posixpath.basename(posixpath.dirname(self.file))
-        return f"-{label(images.name_of(image), 200)}".endswith(f"-{label(folder, 200)}")
+        suffixed = _WITH_A_SUFFIX.fullmatch(self.file)
+        name = suffixed[1] if suffixed else posixpath.basename(posixpath.dirname(self.file))
+        return f"-{label(images.name_of(image), 200)}".endswith(f"-{label(name, 200)}")
 
 
 def dockerfile_for(project: Project, found: Rendered, name: str, manifests: str) -> str:
@@ -46,8 +49,11 @@ def dockerfile_for(project: Project, found: Rendered, name: str, manifests: str)
     matches = _matches(builds, found.own_images, has_program)
     main = matches.get(found.repository)
     if main and main.context == ".":
+        _name_other_images(project, {image: build for image, build in matches.items() if build != main})
         return main.file
-    apart = [build for build in matches.values() if build.context != "."]
+    # Where the names leave images open, each of these commands asks for its image.
+    is_unclear = not has_program and len(matches) < len(found.own_images) and len(builds) >= len(found.own_images) > 1
+    apart = [build for build in (builds if is_unclear else matches.values()) if build.context != "."]
     options = ["--name", name] if len(found.own_images) == 1 else []
     if apart and (main or not has_program) and not folder.has(FILE_NAME):
         commands = [f"  {_command(folder, build, manifests, options)}" for build in apart]
@@ -66,10 +72,21 @@ def dockerfile_for(project: Project, found: Rendered, name: str, manifests: str)
     return ""
 
 
+def _name_other_images(project: Project, builds: Mapping[str, _Build]) -> None:
+    """init writes a single score.yaml into a folder."""
+    for image, build in builds.items():
+        if build.context == ".":
+            keys = "its own name, build.containerfile, image and omit"
+            way = f"a copy of score.yaml with {keys}, and that file as a `source` in slipway_services"
+            project.notes.append(Note("", build.file, f"is not built, but seems to build {image}", way, matters=True))
+
+
 def _builds(folder: Folder) -> list[_Build]:
     inner = [posixpath.dirname(file) for file in folder.files if posixpath.basename(file) in _NAMES]
     files = [folder.first(below, *_NAMES) for below in dict.fromkeys(inner) if not preferred.is_for_development(below)]
-    return [_Build(file, _context(folder, file)) for file in files]
+    suffixed = [file for file in folder.files if _WITH_A_SUFFIX.fullmatch(file)]
+    at_the_top = [_Build(file, ".") for file in suffixed if not preferred.is_for_development(file)]
+    return [*(_Build(file, _context(folder, file)) for file in files), *at_the_top]
 
 
 def _context(folder: Folder, file: str) -> str:

@@ -41,6 +41,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._environment.init
     steps,
     variables,
 )
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import CONTAINER, SLIPWAY, Data, Draft, Note, Project, lines
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.rendered import Rendered
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.source import Source as Program
@@ -51,13 +52,10 @@ _REPLACED = ("Namespace", "PersistentVolume", "ServiceMonitor", "PodMonitor", "C
 """The platform does the work of these kinds, or its default is the stricter one."""
 
 
-def describe(project: Project, name: str, path: str, dockerfile: str, may_rename: bool) -> Draft | None:
-    """Return None if the folder has no manifests for its program.
-
-    ``path``: that of the option --manifests. ``may_rename``: the name is only the folder's, which nobody has chosen.
-    """
-    program = Program(project.folder, ".")
-    dockerfile = dockerfile or program.first(*preferred.DOCKERFILES)
+def describe(project: Project, name: str, choices: Choices) -> Draft | None:
+    """Return None if the folder has no manifests for its program."""
+    program, path = Program(project.folder, "."), choices.manifests
+    dockerfile = choices.dockerfile or program.first(*preferred.DOCKERFILES)
     has_dockerfile = bool(dockerfile or program.first(*building.NAMES))
     is_built = has_dockerfile or bool(program.language)
     candidates = [manifest_files.named(project.folder, path)] if path else manifest_files.find(project.folder)
@@ -65,8 +63,8 @@ def describe(project: Project, name: str, path: str, dockerfile: str, may_rename
     found = None
     for candidate in candidates:
         if found or not (path or is_built or not preferred.has_compose_file(project.folder)):
-            project.notes.append(Note("", candidate.path, "is not read", "--manifests PATH takes it"))
-        elif not (found := shared_manifests.read(project, candidate, name)):
+            _name_unread(project, candidate.path, found)
+        elif not (found := shared_manifests.read(project, candidate, name, choices.image)):
             why = "has no Deployment whose image may be the application's"
             if path:
                 raise InvalidInput(f"{path} {why}; name other files, or leave --manifests out")
@@ -75,8 +73,7 @@ def describe(project: Project, name: str, path: str, dockerfile: str, may_rename
             dockerfile = inner_builds.dockerfile_for(project, found, name, candidate.path)
     if not found:
         return None
-    if may_rename:
-        name = shared_manifests.service_name(found) or name
+    name = choices.name or shared_manifests.service_name(found) or name
     draft = Draft(project, name, ".", program if is_built or dockerfile else Program(project.folder, ""))
     draft.container_name = found.program["name"]
     ingresses.ports(draft, found)
@@ -84,6 +81,15 @@ def describe(project: Project, name: str, path: str, dockerfile: str, may_rename
     _objects(draft, found)
     _name_the_choice(draft, found)
     return draft
+
+
+def _name_unread(project: Project, path: str, found: Rendered | None) -> None:
+    """A base or a library chart is read as a part of the chosen files."""
+    tree = Tree(project.folder.root)
+    sources = found.sources.values() if found else ()
+    taken = [file for source in sources for file in files.take(tree, source)]
+    if not any(file.startswith(f"{path}/") for file in taken):
+        project.notes.append(Note("", path, "is not read", "--manifests PATH takes it"))
 
 
 def _image(draft: Draft, found: Rendered, dockerfile: str) -> None:
@@ -107,9 +113,7 @@ def _image(draft: Draft, found: Rendered, dockerfile: str) -> None:
 
 
 def _objects(draft: Draft, found: Rendered) -> None:
-    key: Data = _source(found.sources[""]) | {"image": found.image}
-    if found.sources[""].tool is Tool.HELM and found.release != draft.name:
-        key["release"] = found.release
+    key: Data = _source(found.sources[""]) | {"image": found.image} | _release(draft, found)
     draft.ours = {setting.KEY: key, **draft.ours}
     own = [each for each in found.of_kind(*pods.WORKLOADS) if _is_own(each, found)]
     if len({each.name for each in own if each.kind == "Deployment" and each in found.production}) > 1:
@@ -132,6 +136,12 @@ def _objects(draft: Draft, found: Rendered) -> None:
         key["variants"] = variants
     _settle(draft, found, key)
     _make_safe(draft, found, {each.title for each in omitted})
+
+
+def _release(draft: Draft, found: Rendered) -> Data:
+    """By default, a chart's release has the name of the service."""
+    is_chart = found.sources[""].tool is Tool.HELM
+    return {"release": found.release} if is_chart and found.release != draft.name else {}
 
 
 def _is_own(workload: Found, found: Rendered) -> bool:

@@ -20,7 +20,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.score i
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.validate import FILE_NAME
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import application, inventory, promotion, score_text, unrouted
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Data, Draft, Guess, Note, Project, label
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import Folder, joined
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.passwords import MARK, unmarked

@@ -17,6 +17,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifes
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note, Project, label
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import leaves
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.manifest_files import Candidate
 
 NAMESPACE = "slipway"
@@ -55,6 +56,20 @@ class Rendered:
         return [image for image in repositories if image and not images.known(image).kind]
 
     @property
+    def is_shared(self) -> bool:
+        """Files outside the folder with several of the team's images have a service for each image."""
+        lie_outside = all(map(leaves, self.sources[""].paths))
+        return lie_outside and len(self.own_images) > 1
+
+    @property
+    def sibling_services(self) -> set[str]:
+        """The names of the Services that lead to the other services of shared files."""
+        other_images = set(self.own_images) - {self.repository} if self.is_shared else set()
+        siblings = [found for found in self.of_kind("Deployment") if other_images.intersection(_repositories(found))]
+        names = {found.name for found in self.of_kind("Service") for each in siblings if pods.belongs(found, each)}
+        return names - {found.name for found in self.services}
+
+    @property
     def objects(self) -> list[Found]:
         """Those of all variants, production's first."""
         return [*self.production, *(found for each in self.renderings.values() for found in each.objects)]
@@ -77,8 +92,11 @@ def place(found: Found | Finding, tool: Tool) -> str:
     return f"{found.file}:{found.line}" if tool is Tool.PLAIN and found.file else found.file
 
 
-def read(project: Project, candidate: Candidate, name: str, release: str) -> Rendered | None:
-    """Return None if no Deployment may be the application's. Raise ``InvalidInput`` if the files can't be rendered."""
+def read(project: Project, candidate: Candidate, name: str, release: str, image: str = "") -> Rendered | None:
+    """Return None if no Deployment may be the application's. Raise ``InvalidInput`` if the files can't be rendered.
+
+    ``image``: the repository of the service's image, if it is known.
+    """
     try:
         production = rendering.render(Tree(project.folder.root), candidate.production, release, NAMESPACE)
     except Refused as error:
@@ -87,13 +105,21 @@ def read(project: Project, candidate: Candidate, name: str, release: str) -> Ren
         raise InvalidInput("\n".join([f"{candidate.path} can't be rendered:", *reasons[:10], ways])) from None
     if not (programs := _programs(production.objects, {name, label(project.folder.root.name)})):
         return None
-    main, program = programs[0]
+    main, program = _running(image, programs) if image else programs[0]
     sources, renderings = {}, {}
     for variant, source in {"": candidate.usual, **candidate.variants}.items():
         result = production if source == candidate.production else _variant(project, source, release, main, program)
         if result or not variant:
             sources[variant], renderings[variant] = (source, result) if result else (candidate.production, production)
     return Rendered(sources, renderings, production.objects, main, program, release)
+
+
+def _running(image: str, programs: Sequence[tuple[Found, Mapping[str, Any]]]) -> tuple[Found, Mapping[str, Any]]:
+    repositories = [pods.repository(container["image"]) for _, container in programs]
+    if pods.repository(image) not in repositories:
+        known = ", ".join(dict.fromkeys(repositories))
+        raise InvalidInput(f"no Deployment of the manifests runs {image}; --image takes one of: {known}")
+    return programs[repositories.index(pods.repository(image))]
 
 
 def _variant(

@@ -1,39 +1,56 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Choose the names for a service that shares its manifests with others, so that the addresses in them stay right."""
+"""Choose the image of a service that shares its manifests with others, and names that keep their addresses right."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from ansible_collections.slipway.platform.plugins.module_utils._base.errors import InvalidInput
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests import files
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.setting import Tool
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.manifests.tree import Tree
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init import rendered
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init import images, rendered
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Project, label
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.folder import leaves
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.manifest_files import Candidate
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.rendered import Rendered
 
 
-def read(project: Project, candidate: Candidate, name: str) -> Rendered | None:
-    """Render the files. A shared chart gets its own name as the release's, on which all its services then agree."""
-    found = rendered.read(project, candidate, name, release=name)
-    if not found or not _are_shared(found) or candidate.usual.tool is not Tool.HELM:
+def read(project: Project, candidate: Candidate, name: str, image: str) -> Rendered | None:
+    """Render the files. ``image``: that of the option --image."""
+    found = rendered.read(project, candidate, name, name, image)
+    if not found or not found.is_shared:
         return found
-    chart = files.chart_metadata(Tree(project.folder.root), candidate.path)
-    release = label(str(chart.get("name")))
-    return rendered.read(project, candidate, name, release)
+    image = image or _image_named_like(project, name, found.own_images)
+    return rendered.read(project, candidate, name, _release(project, candidate) or name, image)
 
 
 def service_name(found: Rendered) -> str:
     """Return the name by which the other workloads of shared files call this service, or ""."""
     names = {service.name for service in found.services}
-    if not _are_shared(found) or len(names) != 1:
+    if not found.is_shared or len(names) != 1:
         return ""
     (name,) = names
     return name if label(name) == name else ""
 
 
-def _are_shared(found: Rendered) -> bool:
-    """Files outside the folder with several of the team's images have a service for each image."""
-    lie_outside = all(map(leaves, found.sources[""].paths))
-    return lie_outside and len(found.own_images) > 1
+def _release(project: Project, candidate: Candidate) -> str:
+    """All services of a chart must render the same objects, so the release has the chart's name."""
+    if candidate.usual.tool is not Tool.HELM:
+        return ""
+    chart = files.chart_metadata(Tree(project.folder.root), candidate.path)
+    return label(str(chart.get("name")))
+
+
+def _image_named_like(project: Project, name: str, own_images: Sequence[str]) -> str:
+    """Guess nothing: with the wrong image, the folder's build would get another program's settings and routes."""
+    folder = project.folder.root.name
+    words = {image: f"-{label(images.name_of(image), 200)}-" for image in own_images}
+    for wanted in (name, label(folder)):
+        ending = [image for image in own_images if words[image].endswith(f"-{wanted}-")]
+        containing = [image for image in own_images if f"-{wanted}-" in words[image]]
+        fitting = ending or containing
+        if len(fitting) == 1:
+            return fitting[0]
+    why = f"the manifests run several images, and the names do not tell which one the folder {folder} builds"
+    raise InvalidInput(f"nothing is written: {why}. Add --image with one of: {', '.join(own_images)}")

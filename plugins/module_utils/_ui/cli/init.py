@@ -14,7 +14,7 @@ from ansible_collections.slipway.platform.plugins.module_utils._base.errors impo
 from ansible_collections.slipway.platform.plugins.module_utils._base.terminal import printable
 from ansible_collections.slipway.platform.plugins.module_utils._delivery.score.questions import Answer, Question
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init import inventory, own_manifests, plan, score_text
-from ansible_collections.slipway.platform.plugins.module_utils._environment.init.application import Choices
+from ansible_collections.slipway.platform.plugins.module_utils._environment.init.choices import Choices
 from ansible_collections.slipway.platform.plugins.module_utils._environment.init.draft import Note
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli import output, plays
 from ansible_collections.slipway.platform.plugins.module_utils._ui.cli.words import Line
@@ -37,11 +37,12 @@ def run(project: Path, environments: Mapping[str, Path], line: Line) -> str:
     own = project / environments[environment] if environment in environments else None
     manifests = line.options.get("manifests", "")
     manifests = manifests if manifests in ("", own_manifests.NONE) else _inside(folder, manifests)
+    image = line.options.get("image", "")
     found = plan.make(
         project,
         own,
         folder,
-        Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"], manifests),
+        Choices(name, files, dockerfile, lists["profile"], lists["keep"], lists["skip"], manifests, image),
         _ask if os.isatty(0) and os.isatty(1) and not check else None,
     )
     if not check:

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """``init`` names a team's chart, overlay or manifests, and the first check takes the result."""
 
+import random
 import shlex
 import shutil
 
@@ -86,6 +87,94 @@ def test_the_rewrite_of_a_prefix_is_carried_over(tmp_path):
 )
 def test_all_that_may_restrict_access_is_a_question(tmp_path, objects):
     assert topics(init(tmp_path, deployment(), *objects)) == ["exposure"]
+
+
+def entrance(name, host, path, backend):
+    to = {"service": {"name": backend, "port": {"number": 80}}}
+    made = ingress(host=host, path=path, backend=to)
+    made["metadata"]["name"] = name
+    return made
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_routes_without_a_question_let_in_only_requests_that_each_host_let_in(tmp_path, seed):
+    dice = random.Random(seed)
+    hosts = ["a.example.com", "b.example.com"][: dice.randint(1, 2)]
+    places = [(host, path) for host in hosts for path in dice.sample(["/", "/api", "/api/admin"], 2)]
+    backends = {place: dice.choice(["shop", "shop", "deny"]) for place in places}
+    entrances = [entrance(f"i{number}", *place, to) for number, (place, to) in enumerate(backends.items())]
+    app = init(tmp_path, deployment(), service(), *entrances)
+    resources = app.score().get("resources", {}).values()
+    routes = [each["params"].get("path", "/") for each in resources if each["type"] == "route"]
+
+    def reached(host, request):
+        fitting = [path for other, path in backends if other == host and request.startswith(path)]
+        return bool(fitting) and backends[host, max(fitting, key=len)] == "shop"
+
+    own_hosts = {host for (host, _), backend in backends.items() if backend == "shop"}
+    routed = [request for request in ("/x", "/api/x", "/api/admin/x") if request.startswith(tuple(routes))]
+    is_safe = all(reached(host, request) for host in own_hosts for request in routed)
+    assert is_safe or "exposure" in topics(app)
+
+
+def test_other_rewrites_for_each_host_are_a_question(tmp_path):
+    targets = {f"{name}.example.com": {f"{NGINX}/rewrite-target": f"/{name}/$2"} for name in ("a", "b")}
+    tenants = [ingress(target, host=host, path="/x(/|$)(.*)") for host, target in targets.items()]
+    tenants[1]["metadata"]["name"] = "other"
+    assert topics(init(tmp_path, deployment(), service(), *tenants)) == ["exposure"]
+
+
+def test_a_redirect_is_named(tmp_path):
+    rule = {"filters": [{"type": "RequestRedirect", "requestRedirect": {"hostname": "example.com"}}]}
+    redirect = thing("HTTPRoute", "www", spec={"hostnames": ["www.example.com"], "rules": [rule]})
+    app = init(tmp_path, deployment(), service(), ingress(), redirect)
+    assert ("gets no route for www.example.com/" in " ".join(app.said.split()), topics(app)) == (True, [])
+
+
+def two_programs(folder, first, second, *more):
+    """The folders ``first`` and ``second`` build the images of the Deployments web and api."""
+    programs = [deployment(name, {"image": f"acme/blog-{name}"}) for name in ("web", "api")]
+    files = {"k8s/all.yaml": text(*programs, service("web"), service("api"), *more)}
+    app = Application.of(folder, files | {f"{name}/Dockerfile": DOCKERFILE for name in (first, second)})
+    repository(folder)
+    return app
+
+
+def test_no_image_is_guessed_for_a_folder_with_another_name(tmp_path):
+    app = two_programs(tmp_path, "client", "server")
+    before = app.files()
+    assert "shop/client --manifests ../k8s" in app.init().said
+    assert "Add --image with one of" in app.init("--manifests", "../k8s", folder="shop/client").said
+    assert "takes one of" in app.init("--manifests", "../k8s", "--image", "acme/x", folder="shop/client").said
+    assert app.files() == before
+    for folder, name in {"client": "web", "server": "api"}.items():
+        app.init("--manifests", "../k8s", "--image", f"acme/blog-{name}", folder=f"shop/{folder}")
+        score = app.score(folder)
+        assert (score["metadata"]["name"], key(score)["image"]) == (name, f"acme/blog-{name}")
+
+
+@pytest.mark.parametrize(("host_of_api", "expected"), [("blog.example.com", "blog"), ("api.example.com", None)])
+def test_services_that_had_one_host_keep_it(tmp_path, host_of_api, expected):
+    entrances = entrance("web", "blog.example.com", "/", "web"), entrance("api", host_of_api, "/api", "api")
+    app = two_programs(tmp_path, "web", "api", *entrances)
+    for folder in ("web", "api"):
+        score = app.init("--manifests", "../k8s", folder=f"shop/{folder}").score(folder)
+        assert score["resources"]["dns"].get("id") == expected
+        assert "exposure" not in [question.topic.value for question in questions.read(score["metadata"])]
+
+
+def test_dockerfiles_with_the_names_of_images_are_used_or_named(tmp_path):
+    programs = [deployment(name, {"image": f"acme/chat-{name}"}) for name in ("api", "worker")]
+    files = {f"Dockerfile.{name}": DOCKERFILE for name in ("api", "worker")}
+    app = Application.of(tmp_path, files | {"k8s/all.yaml": text(*programs, service("api")), "main.py": ""}).init()
+    assert app.score()["metadata"]["slipway"]["build"] == {"containerfile": "Dockerfile.api"}
+    assert "Dockerfile.worker: is not built" in app.said
+
+
+def test_an_address_with_the_old_namespace_is_named_and_gets_no_egress(tmp_path):
+    address = {"env": [{"name": "SELF", "value": "http://shop.notes.svc.cluster.local"}]}
+    said = " ".join(init(tmp_path, deployment(container=address), service()).said.split())
+    assert ("call it in the namespace notes" in said, "egress" in said) == (True, False)
 
 
 def test_a_bundled_database_becomes_a_resource_and_no_password_is_copied(tmp_path):
