@@ -193,7 +193,8 @@ def test_two_images_share_a_chart():
     shown = page("local", name="market-web")
     assert shown["api"]["CURRENCY"] == "EUR"
     assert shown["api"]["IMAGE_DIGEST"] != shown["IMAGE_DIGEST"]
-    assert project.site("local", "market-api").get("/")[0] == 404, "the chart's Ingress leads only to the web pages"
+    hosts = {host for route in objects("local", "httproutes").values() for host in route["spec"].get("hostnames", ())}
+    assert {host for host in hosts if "market" in host} == {"market-web.localhost"}
     assert "Done; nothing was changed." in types("./slipway local deploy")
 
     configure(market / "chart/values.yaml", currency="CHF")
